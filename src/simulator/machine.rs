@@ -38,6 +38,8 @@ pub(super) struct Machine {
     pub is_off: bool,
     /// Its node has heard that it is no member any more.
     pub has_left: bool,
+    /// An earlier process has heard that the cluster has recovered without it.
+    pub is_fenced: bool,
     /// What was persisted of the last start.
     pub boot: Option<Boot>,
     /// Of the last process; each start has the next one.
@@ -108,6 +110,7 @@ impl Machine {
             is_formatted: true,
             is_off: false,
             has_left: false,
+            is_fenced: false,
             boot: None,
             pid: 0,
             killed_us: None,

@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod atomics;
+mod bad_days;
 mod centers;
 mod keyspaces;
 mod upgrades;

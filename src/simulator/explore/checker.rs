@@ -14,6 +14,7 @@ mod availability;
 mod copies;
 mod data_loss;
 mod deadlines;
+mod definitions;
 mod features;
 mod history;
 mod incarnations;
@@ -26,6 +27,8 @@ mod newest;
 mod observer;
 mod reads;
 mod records;
+mod recovery;
+mod rollbacks;
 mod scans;
 mod sets;
 #[cfg(test)]
@@ -75,6 +78,8 @@ pub struct Outcomes {
 /// The observer that checks all invariants.
 pub struct Checker {
     keyspaces: keyspaces::Keyspaces,
+    recoveries: recovery::Recoveries,
+    rollbacks: rollbacks::Rollbacks,
     sets: BTreeMap<Bytes, sets::SetHistory>,
     config: Config,
     timeouts: Timeouts,
@@ -122,6 +127,8 @@ impl Checker {
             faulty,
             members_change: config.cluster.replication.remove_failed,
             keyspaces: Default::default(),
+            recoveries: Default::default(),
+            rollbacks: Default::default(),
             sets: BTreeMap::new(),
             timeouts,
             fault_free_since_us: active_faults.is_empty().then_some(0),
@@ -217,15 +224,19 @@ impl Checker {
         Ok(())
     }
 
-    fn request_sent(&mut self, sent: &SentRequest) {
+    fn request_sent(&mut self, world: &World, sent: &SentRequest) {
         let timeout_us = self.timeouts.of(sent);
         self.sequence += 1;
         self.sent_at.insert(sent.tag, self.sequence);
         self.claims.insert(sent.tag, self.claim(sent));
         self.deadlines.start(sent, timeout_us, self.skewed);
-        if let Operation::Scan(_) = sent.request.operation {
+        if self.is_for_lost_node(world, sent)
+            || matches!(sent.request.operation, Operation::Scan(_))
+        {
             return;
         }
+        self.note_old_defaults(world, sent);
+        self.note_rollback(world, sent);
         self.keyspaces.open.insert(sent.tag, sent.clone());
         self.record(sent);
     }
@@ -284,6 +295,21 @@ impl Checker {
             return Err(Violation::new(Invariant::FastClock, text));
         }
         self.keyspaces.open.remove(&tag);
+        if self.is_from_lost_side(world, sent, reply)? || world.recoveries.has_split {
+            return Ok(());
+        }
+        let unknown = Reply::Failed(Failure::Disconnected { maybe_done: true });
+        let is_void = !matches!(reply, Reply::Failed(_)) && self.predates_purge(world, sent);
+        self.check_reply(world, sent, if is_void { &unknown } else { reply })
+    }
+
+    fn check_reply(
+        &mut self,
+        world: &World,
+        sent: &SentRequest,
+        reply: &Reply,
+    ) -> Result<(), Violation> {
+        self.check_rollback(world, sent, reply)?;
         if !matches!(reply, Reply::Failed(_)) {
             self.note_success(world, sent);
         }
@@ -330,9 +356,18 @@ impl Checker {
         // A comparison or a collection may take the only place.
         let is_full = self.config.cluster.limits.in_flight == 1
             && matches!(failure, Failure::Overloaded { .. });
-        if self.must_succeed(world, sent) && !is_too_large && !is_full
-            || self.had_a_quorum(world, sent, failure)
-        {
+        let is_due = self.must_succeed(world, sent) && !is_too_large && !is_full
+            || self.had_a_quorum(world, sent, failure);
+        // As `is_void` makes it.
+        let is_void =
+            matches!(failure, Failure::Disconnected { .. }) && self.predates_purge(world, sent);
+        let is_lost = world.has_lost(sent.request.node) || world.has_forgotten_recovery();
+        // Members of an earlier release do not understand it.
+        let agreed = world.node(sent.request.node).and_then(|it| it.agreement());
+        let is_inactive = matches!(sent.request.operation, quorate_api::Operation::Scan(_))
+            && agreed.is_none_or(|it| !it.features.contains(quorate_api::cluster::SCANS));
+        let is_due = is_due && !is_inactive;
+        if is_due && !is_void && !is_lost && !self.recoveries.has_disturbed_since(sent.at_us) {
             let text = format!("#{} failed though enough nodes are healthy: {failure}", sent.tag);
             return Err(Violation::new(Invariant::Availability, text));
         }
@@ -485,6 +520,7 @@ impl Checker {
 
     fn check_agreement(&self, world: &World, key: &Bytes) -> Result<(), Violation> {
         let is_excused = self.keyspaces.is_forked(key)
+            || world.recoveries.has_split
             || self.is_half_pruned(world, key)
             || world.ids().any(|id| self.may_be_a_new_cluster(world, id));
         if !self.read_at_all.contains(key) || !self.is_healed() || is_excused {
@@ -508,6 +544,7 @@ impl Checker {
             loss.apply(now_us, statement);
             loss.give_up(world, &self.faulty);
         }
+        self.note_further_losses(world, statement);
         self.incarnations.apply(&self.data_loss, statement);
         if let Statement::Start { node, options } = *statement
             && options.empty

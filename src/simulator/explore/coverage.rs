@@ -51,6 +51,11 @@ features! {
     Backup "a backup",
     Restore "a restore",
     Import "an import",
+    Rollback "a rollback",
+    Alter "an altered keyspace",
+    Drop "a dropped keyspace",
+    Naming "a named data centre",
+    Recovery "a recovery",
 }
 
 /// What some scenarios have covered.

@@ -5,6 +5,7 @@
 //! Regehr: "Swarm Testing", ISSTA 2012).
 
 mod atomics;
+mod bad_days;
 mod centers;
 mod cluster;
 mod faults;
@@ -70,12 +71,14 @@ pub fn generate(seed: u64, shape: &ScenarioOptions) -> Result<Plan, InvalidSetti
     generator.locations.clone_from(&config.locations);
     generator.body(config.cluster.limits.stream_kib_per_s == 1);
     generator.edit_files(&mut setup);
-    let locks = generator.add_keyspaces(&mut setup).into_iter().filter(|it| it.linearizable);
+    let keyspaces = generator.add_keyspaces(&mut setup);
+    let locks = keyspaces.iter().filter(|it| it.linearizable).cloned();
     let plain = config.cluster.is_linearizable(b"k1").then(|| "k1".to_string());
     for prefix in plain.into_iter().chain(locks.map(|it| it.prefix)) {
         generator.add_atomics(&format!("{prefix}a"));
     }
     generator.add_backups();
+    generator.add_bad_days(&mut setup, &keyspaces, config.members);
     Ok(Plan { setup, body: generator.body })
 }
 

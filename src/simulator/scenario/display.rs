@@ -159,6 +159,7 @@ impl ClientRequest {
             Operation::Delete => "delete",
             Operation::Scan(_) => "scan",
             Operation::Atomic(_) => "atomic",
+            Operation::Restore(_) if self.operation == super::rollback() => "rollback",
             Operation::Restore(_) => "restore",
             Operation::Increment(_) => "add",
         }
@@ -175,6 +176,7 @@ impl ClientRequest {
             }
             Operation::Atomic(atomic) => format!("{key} {}", super::atomic::text(atomic)),
             Operation::Restore(_) if self.operation == super::restore() => key.to_string(),
+            Operation::Restore(_) if self.operation == super::rollback() => key.to_string(),
             Operation::Restore(record) => format!("{key} {}", Quoted(record.bytes())),
             Operation::Scan(scan) => {
                 let given = [("prefix", &scan.prefix), ("from", &self.key)];

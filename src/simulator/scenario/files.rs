@@ -55,6 +55,9 @@ impl Setup {
                 _ if name.starts_with("edit.") => {
                     files.edits.push(edit(value, config).map_err(bad)?)
                 }
+                _ if name.starts_with("order.") => {
+                    files.orders.push(super::orders::planned(value, config).map_err(bad)?)
+                }
                 _ => {}
             }
         }
@@ -62,7 +65,7 @@ impl Setup {
         Ok(files)
     }
 
-    /// Adds `keyspace.N` or `edit.N`.
+    /// Adds `keyspace.N`, `edit.N` or `order.N`.
     pub(crate) fn add_numbered(&mut self, kind: &str, value: String) {
         let earlier = self.0.iter().filter(|(name, _)| name.starts_with(kind)).count();
         self.0.push((format!("{kind}.{}", earlier + 1), value));

@@ -32,6 +32,11 @@ impl Inspect {
                     None => format!("has fenced {}", Definition(&it.keyspace)),
                     Some(why) => format!("has refused {}: {why}", Definition(&it.keyspace)),
                 }));
+                let dropping = running.agreement().and_then(|it| it.dropping.as_ref());
+                all.extend(dropping.map(|it| match &it.obstacle {
+                    None => format!("is dropping {}", Definition(&it.keyspace)),
+                    Some(why) => format!("has not dropped {}: {why}", Definition(&it.keyspace)),
+                }));
                 all.extend(all.is_empty().then(|| "has no keyspace".to_string()));
                 Ok(all.iter().map(|line| format!("{node} {line}")).collect())
             }

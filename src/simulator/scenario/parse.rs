@@ -56,6 +56,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("set_add", "set_add NODE KEY ELEMENT … [level= as= context= timeout= retries=] [&]"),
     ("set_remove", "set_remove NODE KEY ELEMENT … [level= as= context= timeout= retries=] [&]"),
     ("restore", "restore NODE KEY [level= timeout= retries=] [&]"),
+    ("rollback", "rollback NODE KEY [level= timeout= retries=] [&]"),
     ("keyspace", "keyspace NODE PREFIX [linearizable] [conflict= r= w= ttl=]"),
     ("keyspaces", "keyspaces NODE"),
     ("tick", "tick DURATION"),
@@ -137,6 +138,7 @@ impl Parser<'_> {
         Ok(match verb {
             "cluster" => Statement::Cluster(self.setup()?),
             "put" | "get" | "delete" | "add" | "restore" => Statement::Request(self.request(verb)?),
+            "rollback" => Statement::Request(self.request(verb)?),
             "scan" => Statement::Request(self.scan()?),
             "atomic" => Statement::Request(self.atomic()?),
             "get_newest" | "set_add" | "set_remove" => Statement::Request(self.request(verb)?),
@@ -309,6 +311,7 @@ impl Parser<'_> {
         let (operation, options): (_, &[&str]) = match verb {
             "get" => (Operation::Get, &["level", "as", "timeout", "retries"]),
             "restore" => (super::restore(), &["level", "timeout", "retries"]),
+            "rollback" => (super::rollback(), &["level", "timeout", "retries"]),
             "get_newest" => (Operation::GetNewest, &["level", "as", "timeout", "retries"]),
             "set_add" | "set_remove" => {
                 (self.set_change(verb)?, &["level", "as", "context", "timeout", "retries"])

@@ -131,6 +131,7 @@ impl<O: Observer> Player<O> {
         let world = World::new(setup.config()?, log);
         let mut world = world.map_err(|error| ScenarioError::BadSettings(error.to_string()))?;
         world.files = setup.files(world.config())?;
+        world.plan_orders();
         Ok(Player {
             observer,
             world,
@@ -279,12 +280,16 @@ impl<O: Observer> Player<O> {
     }
 
     /// None: it restores a key that the backup lacks, or has in another keyspace.
-    fn operation(&self, request: &ClientRequest) -> Option<Operation> {
-        if request.operation != super::restore() {
+    fn operation(&mut self, request: &ClientRequest) -> Option<Operation> {
+        let rolls_back = request.operation == super::rollback();
+        if request.operation != super::restore() && !rolls_back {
             return Some(request.operation.clone());
         }
         let (record, keyspace) = self.backup.get(&request.key)?;
         let fits = keyspace.as_ref() == Keyspace::of(&request.key, self.world.keyspaces());
+        if fits && rolls_back {
+            return super::rollback::write(&mut self.world, self.next_tag, &request.key, record);
+        }
         fits.then(|| Operation::Restore(record.clone()))
     }
 

@@ -117,7 +117,7 @@ impl Setup {
     fn apply(&self, config: &mut Config, name: &str, value: &str) -> Result<(), String> {
         if name.starts_with("keyspace.") {
             return files::keyspace(value).map(|it| config.cluster.keyspaces.push(it));
-        } else if name == "found" || name.starts_with("edit.") {
+        } else if name == "found" || name.starts_with("edit.") || name.starts_with("order.") {
             return Ok(());
         } else if name.contains('.') {
             return self.check_setting(name);

@@ -8,7 +8,7 @@ use quorate_strategies::NodeId;
 const TWO: &str = "cluster nodes=6 locations=east:3,west:3 r=local_quorum w=local_quorum";
 
 /// Returns the player, and for each request whether it succeeded.
-fn play(text: &str) -> (Player<Checker>, Vec<bool>) {
+pub(super) fn play(text: &str) -> (Player<Checker>, Vec<bool>) {
     let script = Script::parse(&text.replace("; ", "\n")).unwrap();
     let checker = Checker::new(&script.setup().config().unwrap());
     let mut player = Player::new(&script.setup(), checker, Log::Off).unwrap();

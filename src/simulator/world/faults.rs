@@ -44,7 +44,7 @@ impl World {
         if options.empty {
             machine.disk.replace();
             machine.boot = None;
-            machine.is_formatted = false;
+            (machine.is_formatted, machine.is_fenced) = (false, false);
             self.forget_topology(id);
         }
         if options.empty || self.is_seeking(id) {
@@ -121,6 +121,9 @@ impl World {
         node.negotiate(machine.features.clone(), 0, machine.agreement.clone());
         let suits_paxos = machine.durability == machine.durability.on_request();
         node.declare_keyspaces(self.files.declared(id).cloned().collect(), suits_paxos);
+        if machine.is_fenced {
+            node.fence();
+        }
         if space != Space::Enough {
             node.step(now, Input::Space(space), &mut effects);
         }
@@ -159,6 +162,7 @@ impl World {
         }
         self.process_mut(id)?;
         let machine = &mut self.machines[index(id)];
+        machine.is_fenced |= machine.process.as_ref().is_some_and(|it| it.node.is_fenced());
         let committing = machine.process.take().and_then(|process| process.committing);
         if let Some(saves) = committing {
             machine.disk.interrupt(&saves.writes, &mut self.random);

@@ -1,6 +1,6 @@
 //! The node files of a simulated cluster, and how operators edit them.
 
-use super::{World, index};
+use super::{Planned, World, index};
 use crate::disk::Durability;
 use quorate_api::Level;
 use quorate_api::keyspace::Keyspace;
@@ -15,6 +15,7 @@ pub(crate) struct Files {
     pub edits: Vec<Edit>,
     /// Those that are in effect.
     pub applied: Vec<Edit>,
+    pub orders: Vec<Planned>,
 }
 
 /// It takes effect at the node's first start after its time.

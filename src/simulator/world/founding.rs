@@ -56,6 +56,9 @@ impl World {
         let id = self.ids().find(|id| id.to_string() == address)?;
         let is_reached = self.network.is_open(asker, id) && self.network.is_open(id, asker);
         self.machines[index(id)].process.as_ref().filter(|it| is_reached && it.paused.is_none())?;
+        if self.node(id).is_some_and(Node::is_fenced) {
+            return None;
+        }
         let member = |it: &Node| Answer::Member(FINGERPRINT, it.epoch_state().into());
         Some(self.node(id).map_or(Answer::Seeks(FINGERPRINT), member))
     }

@@ -5,6 +5,7 @@ mod faults;
 mod files;
 mod founding;
 mod keyspaces;
+mod orders;
 mod pending;
 mod step;
 mod topology;
@@ -12,6 +13,7 @@ mod topology;
 pub use faults::{Crash, StartOptions};
 pub(crate) use files::{Edit, Files, Setting};
 pub(crate) use founding::Search;
+pub(crate) use orders::{Intent, Planned};
 pub use topology::Change;
 
 use crate::config::Config;
@@ -34,6 +36,7 @@ use quorate_protocol::{
 };
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Shown;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -45,8 +48,13 @@ pub(super) enum SimEvent {
     Deliver(Packet),
     /// A new node starts, and joins the cluster.
     Start(NodeId),
+    Order(Box<Planned>),
     /// An event for one process. It is dropped if that process has ended since.
-    Process { node: NodeId, pid: u32, event: ProcessEvent },
+    Process {
+        node: NodeId,
+        pid: u32,
+        event: ProcessEvent,
+    },
 }
 
 #[derive(Clone, Debug)]
@@ -68,6 +76,7 @@ pub(super) enum ProcessEvent {
     /// An operator asks to change the topology.
     Change(TopologyChange),
     CreateKeyspace(Box<Keyspace>),
+    Order(Box<quorate_api::order::Order>),
     /// An operator sets another replication factor.
     Resize(Factor, TopologyChange),
     /// The current commit has ended.
@@ -138,6 +147,10 @@ pub struct World {
     removed: BTreeSet<NodeId>,
     is_moving: bool,
     keyspaces: Vec<Keyspace>,
+    pub(crate) agreement: Option<Agreement>,
+    pub(crate) recoveries: orders::Recoveries,
+    /// What the key of each rollback shall show, by its request. None: that is impossible.
+    pub(crate) rollbacks: BTreeMap<ClientTag, Option<Vec<Shown>>>,
     /// Every replication factor so far. The one in effect is the last.
     pub(crate) factors: Vec<Factor>,
     /// Those that no longer apply, and since when.
@@ -209,6 +222,9 @@ impl World {
             routing: Arc::new(routing.ok_or(BadSettings::NotAMember(NodeId(1)))?),
             founding,
             keyspaces: config.cluster.keyspaces.clone(),
+            agreement: None,
+            recoveries: Default::default(),
+            rollbacks: BTreeMap::new(),
             removed: BTreeSet::new(),
             is_moving: false,
             random: config.random(Purpose::Machines),
@@ -266,7 +282,9 @@ impl World {
 
     /// The placement for a node with these settings. All nodes of an epoch share the same object.
     fn routing_for(&self, settings: &Settings) -> Arc<Routing> {
-        if settings.topology.epoch == self.routing.epoch() {
+        // Nodes that a recovery has given up count their own epochs.
+        let is_named = !self.recoveries.named.is_empty();
+        if settings.topology.epoch == self.routing.epoch() && !is_named {
             return Arc::clone(&self.routing);
         }
         Arc::new(Routing::new(settings))
@@ -344,6 +362,7 @@ impl World {
         match event {
             SimEvent::Deliver(packet) => self.packet_arrives(packet),
             SimEvent::Start(node) => self.start_joining(node),
+            SimEvent::Order(planned) => self.give_order(*planned),
             SimEvent::Process { node, pid, event } if self.runs(node, pid) => {
                 self.dispatch(node, event);
             }

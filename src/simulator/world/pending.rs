@@ -40,6 +40,7 @@ impl World {
         let (node, event) = match event {
             SimEvent::Deliver(packet) => return describe_packet(packet),
             SimEvent::Start(node) => return Some(format!("{node} starts")),
+            SimEvent::Order(_) => return None,
             SimEvent::Process { node, pid, event } => {
                 (node, Some(event).filter(|_| self.runs(*node, *pid))?)
             }
@@ -55,6 +56,7 @@ impl World {
                 format!("{node} finishes reading records for another node")
             }
             ProcessEvent::CreateKeyspace(_) => format!("{node} is asked to create a keyspace"),
+            ProcessEvent::Order(order) => format!("{node} is told: {order}"),
             ProcessEvent::Seek => format!("{node} looks for its cluster"),
             ProcessEvent::Space => format!("{node} looks at its free space"),
             ProcessEvent::Received(packet) => describe_packet(packet)?,

@@ -52,6 +52,12 @@ impl World {
             ProcessEvent::CreateKeyspace(keyspace) => {
                 self.step(node, Input::CreateKeyspace { tag: OPERATOR, keyspace });
             }
+            ProcessEvent::Order(order) => {
+                // The operator reads no reply, and a refusal is the only effect.
+                process
+                    .iter_mut()
+                    .for_each(|it| it.node.order(OPERATOR, (*order).clone(), &mut Vec::new()));
+            }
             ProcessEvent::Resize(factor, change) => {
                 self.step(node, Input::Resize { tag: OPERATOR, factor, change });
             }

@@ -55,6 +55,7 @@ impl World {
         };
         self.log.note(self.now_us, format_args!("an operator wants {change:?}"));
         let others = self.ids().filter(|id| !named.contains(id) && !self.is_outdated(*id));
+        let others = others.filter(|id| !self.has_lost(*id));
         let epochs = others.filter_map(|id| Some((self.node(id)?.cluster_state().epoch, id)));
         let latest = epochs.max_by_key(|(epoch, id)| (*epoch, u64::MAX - id.0));
         if let Some(via) = asked.via.or(latest.map(|(_, id)| id)) {
@@ -71,7 +72,8 @@ impl World {
     /// configuration then. A later one asks a member, and that is the one that knows least.
     pub(super) fn forget_topology(&mut self, id: NodeId) {
         let first = ClusterState::of(&self.config.settings()[index(id)]);
-        let others = self.ids().filter(|it| *it != id).filter_map(|it| self.node(it));
+        let others = self.ids().filter(|it| *it != id && !self.has_lost(*it));
+        let others = others.filter_map(|it| self.node(it));
         let first = EpochState::new(first, self.founding.clone());
         let known = others.map(Node::epoch_state).chain([first]);
         let known = known.filter(|it| it.members.has(id));
@@ -131,9 +133,10 @@ impl World {
         if state.has(node) {
             self.machines[index(node)].settings = settings.clone();
         }
-        if state.epoch <= self.routing.epoch() {
+        if !self.is_later(state, agreement.as_ref()) {
             return;
         }
+        self.agreement.clone_from(&agreement);
         self.follows_fork |= self.may_have_forked && self.has_unknown_owner(state);
         self.routing = Arc::new(Routing::new(&settings));
         let next = settings.replication.next_factor.clone();

@@ -18,7 +18,7 @@ expect n3 holds user/1 ada
     68.200 ms  n3 lives in epoch 3
     68.400 ms  n1 lives in epoch 3
     68.400 ms  n2 lives in epoch 3
-n2 has refused user/ conflict=or_set: n3 holds keys with that prefix; choose another prefix, or delete the keys and wait until their tombstones are removed (`timing.tombstone_grace_ms`)
+n2 has refused user/ conflict=or_set: n3 holds keys with that prefix; choose another prefix, or delete the keys
 
 # A write that is still on its way to the disk counts, too.
 disk n3 slow=400ms
@@ -37,5 +37,5 @@ get n1 late/1 level=all
   2301.100 ms  n3 lives in epoch 5
   2301.300 ms  n1 lives in epoch 5
   2301.300 ms  n2 lives in epoch 5
-n2 has refused late/ linearizable: n3 holds keys with that prefix; choose another prefix, or delete the keys and wait until their tombstones are removed (`timing.tombstone_grace_ms`)
+n2 has refused late/ linearizable: n3 holds keys with that prefix; choose another prefix, or delete the keys
   3465.950 ms  n1 get late/1: bob (all, 3 of 3) after 400.950 ms

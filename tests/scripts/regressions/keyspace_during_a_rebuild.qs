@@ -63,11 +63,11 @@ n2 has fenced other/
   6912.100 ms  n3 lives in epoch 3
   6912.300 ms  n1 lives in epoch 3
   6912.300 ms  n2 lives in epoch 3
-  8000.600 ms  n3 has read its data from the other owners
-  8112.100 ms  n1 lives in epoch 4
-  8112.300 ms  n2 lives in epoch 4
-  8112.300 ms  n3 lives in epoch 4
-  8114.400 ms  n1 lives in epoch 5
-  8114.600 ms  n2 lives in epoch 5
-  8114.600 ms  n3 lives in epoch 5
+  8100.600 ms  n3 has read its data from the other owners
+  8212.100 ms  n1 lives in epoch 4
+  8212.300 ms  n2 lives in epoch 4
+  8212.300 ms  n3 lives in epoch 4
+  8214.400 ms  n1 lives in epoch 5
+  8214.600 ms  n2 lives in epoch 5
+  8214.600 ms  n3 lives in epoch 5
 n2 has cart/ conflict=or_set

@@ -8,6 +8,7 @@ use quorate_api::Operation;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::scan::Detail;
 use quorate_config::Timing;
+use quorate_protocol::Node;
 
 /// Only an import writes so many keys.
 const IMPORTED_KEYS: usize = 20;
@@ -66,6 +67,8 @@ impl Checker {
         let (config, cluster) = (world.config(), &world.config().cluster);
         let mut outsiders = world.ids().skip(config.members.into());
         let has_grown = outsiders.any(|id| world.boot_of(id).is_some() && !world.has_removed(id));
+        let is_named =
+            |it: &Node| it.cluster_state().members.iter().any(|it| !it.data_center.is_empty());
         self.note([
             (Sloppy, cluster.replication.sloppy),
             (DataCenters, !config.locations.is_empty()),
@@ -79,6 +82,11 @@ impl Checker {
             (Growth, has_grown && config.members == 1),
             (WrongClock, self.skewed),
             (ChangedFile, !world.files.applied.is_empty()),
+            (
+                Naming,
+                config.locations.is_empty()
+                    && world.ids().filter_map(|id| world.node(id)).any(is_named),
+            ),
             (Import, self.keys.len() >= IMPORTED_KEYS),
         ]);
     }

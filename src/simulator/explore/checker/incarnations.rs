@@ -122,7 +122,8 @@ impl Incarnations {
 /// Checks that no epoch was decided twice.
 pub fn check_topologies(world: &World, data_loss: &DataLoss) -> Result<(), Violation> {
     let mut first = BTreeMap::new();
-    for id in world.ids().filter(|_| !data_loss.has_lost_a_disk()) {
+    let is_whole = !data_loss.has_lost_a_disk() && !world.recoveries.has_split;
+    for id in world.ids().filter(|id| is_whole && !world.recoveries.named.contains(id)) {
         let Some(state) = world.node(id).map(Node::cluster_state) else { continue };
         let (other, known) = first.entry(state.epoch).or_insert_with(|| (id, state.clone()));
         if (&known.members, &known.next) != (&state.members, &state.next) {

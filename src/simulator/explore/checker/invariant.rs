@@ -23,6 +23,10 @@ pub enum Invariant {
     ///
     /// A page of a scan counts as a read of every key between its start and its cursor, for this
     /// and all other invariants.
+    ///
+    /// After a rollback without concurrent writes, a read at level ALL shows the backup's values.
+    /// A recovery excuses a key only if it has lost a majority of its owners, has had requests
+    /// below `quorum`, or another disk has failed.
     Durability,
     /// When a write is acknowledged, it is on the disks of W replicas, or a later version is. A
     /// disk that has lost data since the request counts, too. This is not checked for what removed
@@ -33,7 +37,8 @@ pub enum Invariant {
     /// keys with deletes or expiry, nor once members have changed.
     AckedCopies,
     /// A read returns only values that were written to this key. A scan returns keys in token
-    /// order, each at most once, and its cursor advances.
+    /// order, each at most once, and its cursor advances. No value returns after its keyspace was
+    /// dropped, and none appears that a lost node has taken after a recovery.
     NoPhantoms,
     /// No two writes have the same version.
     UniqueVersions,
@@ -69,8 +74,9 @@ pub enum Invariant {
     Incarnations,
     /// All nodes in one epoch have the same members. This is not checked after a disk was lost.
     ///
-    /// A keyspace becomes active only if no member stores a key with its prefix, and no node writes
-    /// such a key by the former rules afterwards.
+    /// A keyspace is created or dropped only if no member stores a value of it, unless that was to
+    /// be deleted. No node writes such a key by the former rules afterwards. A fenced node serves
+    /// no request.
     OneTopology,
     /// A request succeeds while the network, its coordinator and as many owners as its level needs
     /// are healthy. A write to a counter needs all nodes, and so does any request once members have
@@ -85,8 +91,8 @@ pub enum Invariant {
     /// context that is being pruned. They are not compared while nodes take themselves for a
     /// new cluster.
     Convergence,
-    /// In a healed cluster all queues become empty, and every search for the cluster, rebuild, move
-    /// and creation of a keyspace ends.
+    /// In a healed cluster all queues become empty, and every search for the cluster, rebuild,
+    /// move, recovery and change of the keyspaces ends. Every lost node that runs is fenced.
     Quiescence,
     /// A node starts unless its disk is corrupted.
     Recovery,

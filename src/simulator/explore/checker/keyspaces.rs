@@ -1,15 +1,16 @@
-//! Checks the creation of keyspaces, and then applies their rules to their keys.
+//! Checks the creation and the drop of keyspaces, and then applies their rules to their keys.
 
 use super::{Checker, Invariant, VersionOrder, Violation};
+use crate::explore::coverage::Feature;
 use crate::scenario::SentRequest;
 use crate::world::{Setting, World};
 use bytes::Bytes;
-use quorate_api::keyspace::Keyspace;
+use quorate_api::keyspace::{Keyspace, Purge};
 use quorate_api::{Level, Operation, Outcome, Reply};
 use quorate_config::Replication;
-use quorate_protocol::{ClientTag, storage};
+use quorate_protocol::{ClientTag, Node, storage};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Attempt, Resolver};
+use quorate_strategies::conflict::{Attempt, Record, Resolver};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A fence that is this old in a healed cluster is stuck, unless writes have a long timeout.
@@ -21,10 +22,20 @@ pub struct Keyspaces {
     pub open: BTreeMap<ClientTag, SentRequest>,
     /// When some member last had each prefix fenced.
     fenced_us: BTreeMap<String, u64>,
+    /// Those that were fenced for a drop, or purged.
+    emptied: BTreeSet<String>,
     /// The epoch of the latest fence, and when it began.
     latest: (u64, u64),
     /// Keys that nodes with lost disks may have written as a new cluster without the keyspace.
     pub forked: BTreeSet<Bytes>,
+    /// Why those of them are not checked that have another reason.
+    reasons: BTreeMap<Bytes, &'static str>,
+    /// Of the agreement that the checker has followed.
+    revision: u64,
+    /// Whether that agreement is about to delete values.
+    deletes_values: bool,
+    /// Each with its time.
+    pub purges: Vec<(Purge, u64)>,
     /// Keys that were restored when their tombstones may have been removed.
     pub revived: BTreeSet<Bytes>,
     /// The levels of nodes whose files have changed.
@@ -34,9 +45,18 @@ pub struct Keyspaces {
 impl Keyspaces {
     pub fn was_fenced(&self, sent: &SentRequest) -> bool {
         let mut since = self.fenced_us.iter().filter(|(_, us)| **us >= sent.at_us);
-        since.any(|(prefix, _)| {
-            sent.request.operation.subject(&sent.request.key).starts_with(prefix.as_bytes())
-        })
+        let subject = sent.request.operation.subject(&sent.request.key);
+        let is_scan = matches!(sent.request.operation, Operation::Scan(_));
+        // A scan cannot pass a prefix that is being dropped or purged.
+        let is_wider = |prefix: &String| {
+            is_scan && prefix.as_bytes().starts_with(subject) && self.emptied.contains(prefix)
+        };
+        since.any(|(prefix, _)| subject.starts_with(prefix.as_bytes()) || is_wider(prefix))
+    }
+
+    /// Such a read may belong to the key's history before the purge.
+    pub fn overlaps_purge(&self, sent: &SentRequest, key: &[u8]) -> bool {
+        self.purges.iter().any(|(purge, at_us)| sent.at_us <= *at_us && purge.covers(key))
     }
 
     pub fn is_forked(&self, key: &[u8]) -> bool {
@@ -90,6 +110,7 @@ impl Checker {
     }
 
     pub(super) fn follow_files(&mut self, world: &World) {
+        self.members_change |= !world.files.orders.is_empty();
         for edit in &world.files.applied {
             match edit.setting {
                 Setting::Sync(weaker) => self.data_loss.durability = weaker,
@@ -109,41 +130,91 @@ impl Checker {
         let (key, timing) = (&sent.request.key, &self.config.cluster.timing);
         self.read_at_all.remove(key);
         let is_late = sent.at_us + self.timeouts.of(sent) > u64::from(timing.grace_ms()) * 1_000;
-        if is_late && !self.is_linearizable(sent) {
+        let is_purged = self.keyspaces.purges.iter().any(|it| it.0.covers(key));
+        if is_late && !self.is_linearizable(sent) || is_purged {
             self.keyspaces.revived.insert(key.clone());
         }
     }
 
-    /// The keys of a new keyspace begin a new history, with the requests that are still open. So a
-    /// write from before that turns up later is a phantom.
+    /// Stops checking the reads of a key.
+    pub(super) fn excuse(&mut self, key: &Bytes, why: &'static str) {
+        self.keyspaces.forked.insert(key.clone());
+        self.keyspaces.reasons.insert(key.clone(), why);
+        self.forget(|it| it == &key[..]);
+    }
+
+    /// The keys of a new or dropped keyspace begin a new history, with the requests that are still
+    /// open. So a write from before that turns up later is a phantom.
     pub(super) fn follow_keyspaces(&mut self, world: &World) -> Result<(), Violation> {
         if !self.members_change {
             return Ok(());
         }
         self.note_fences(world);
-        let after = world.keyspaces();
-        if after.len() == self.config.cluster.keyspaces.len() {
+        let Some(agreed) =
+            world.agreement.as_ref().filter(|it| it.revision != self.keyspaces.revision)
+        else {
             return Ok(());
+        };
+        self.keyspaces.revision = agreed.revision;
+        let fence = agreed.dropping.as_ref().filter(|it| it.obstacle.is_none());
+        let deletes = fence.is_some_and(|it| it.deletes_data);
+        let has_deleted = std::mem::replace(&mut self.keyspaces.deletes_values, deletes);
+        let purge =
+            agreed.purges.last().filter(|it| self.keyspaces.purges.iter().all(|old| old.0 != **it));
+        self.keyspaces.purges.extend(purge.map(|it| (it.clone(), world.now_us())));
+        let (before, after) = (self.config.cluster.keyspaces.clone(), world.keyspaces());
+        let prefix =
+            |key: &[u8], all: &[Keyspace]| Keyspace::of(key, all).map(|it| it.prefix.len());
+        let moves = |key: &[u8]| prefix(key, &before) != prefix(key, after);
+        if !has_deleted && !world.recoveries.has_split {
+            self.check_unused(world, moves, purge.is_some())?;
         }
-        self.marks.insert("a keyspace was created");
-        let before = std::mem::replace(&mut self.config.cluster.keyspaces, after.to_vec());
-        let moves = |key: &[u8]| Keyspace::of(key, &before) != Keyspace::of(key, after);
-        for key in self.keys.keys().chain(self.sets.keys()).filter(|key| moves(key)) {
-            let place = world.storage_key(key);
-            let has = |id, place: &[u8]| {
-                world.disk(id).is_ok_and(|it| matches!(it.get(place), Ok(Some(_))))
-            };
-            let mut members = world.ids().filter(|id| !world.has_removed(*id));
-            if let Some(id) =
-                members.find(|id| has(*id, &place) || has(*id, &storage::copy_key(&place)))
-            {
-                let text = format!("a keyspace is active over {key:?}, which {id} still stores");
-                return Err(Violation::new(Invariant::OneTopology, text));
-            }
+        self.config.cluster.keyspaces = after.to_vec();
+        if after.len() > before.len() {
+            self.marks.insert("a keyspace was created");
+            self.marks.extend(purge.map(|_| "a keyspace was created over tombstones"));
+        } else if after.len() < before.len() {
+            self.marks.insert("a keyspace was dropped");
+            self.tally.features.insert(Feature::Drop);
         }
+        self.follow_alterations(&before, after);
+        self.rollbacks.forget(moves);
         self.forget(moves);
         let open = self.keyspaces.open.values().filter(|it| moves(&it.request.key));
         Vec::from_iter(open.cloned()).iter().for_each(|sent| self.record(sent));
+        Ok(())
+    }
+
+    /// Fails if a member stores a key that `moves` to another keyspace. With a purge, only a value
+    /// counts.
+    fn check_unused(
+        &self,
+        world: &World,
+        moves: impl Fn(&[u8]) -> bool,
+        is_purged: bool,
+    ) -> Result<(), Violation> {
+        let known = self.keys.keys().chain(self.sets.keys()).chain(self.linearizable.keys());
+        for key in known.filter(|key| moves(key) && !self.keyspaces.is_forked(key)) {
+            let lasts = |record: Record| match self.config.cluster.is_linearizable(key) {
+                true => record.ends_at_ms().is_none(),
+                false => !self.resolver(key).answer(&record, u64::MAX).values.is_empty(),
+            };
+            let counts = |stored: Bytes| !is_purged || Record::decode(stored).is_ok_and(lasts);
+            let has = |id, place: &[u8]| {
+                world.disk(id).is_ok_and(|it| it.get(place).ok().flatten().is_some_and(counts))
+            };
+            // A corrupt disk may have lost the tombstone after its search.
+            let is_sound = |id: &NodeId| self.data_loss.of(&[*id], world.now_us()).unnoticed == 0;
+            let members = world.ids().filter(|id| !world.has_removed(*id));
+            let (place, mut members) =
+                (world.storage_key(key), members.filter(|id| !is_purged || is_sound(id)));
+            if let Some(id) =
+                members.find(|id| has(*id, &place) || has(*id, &storage::copy_key(&place)))
+            {
+                let text = format!("{key:?} has another keyspace now, and {id} still stores it");
+                return Err(Violation::new(Invariant::OneTopology, text));
+            }
+        }
         Ok(())
     }
 
@@ -159,7 +230,8 @@ impl Checker {
         for keyspace in waiting.flat_map(|id| world.files.declared(id)) {
             self.keyspaces.fenced_us.insert(keyspace.prefix.clone(), world.now_us());
         }
-        for node in world.ids().filter_map(|id| world.node(id)) {
+        for node in world.ids().filter(|id| !world.has_lost(*id)).filter_map(|id| world.node(id)) {
+            self.note_drop(world, node);
             let Some(creation) = node.agreement().and_then(|it| it.creation.as_ref()) else {
                 continue;
             };
@@ -171,6 +243,16 @@ impl Checker {
             if node.epoch() > self.keyspaces.latest.0 {
                 self.keyspaces.latest = (node.epoch(), world.now_us());
             }
+        }
+    }
+
+    fn note_drop(&mut self, world: &World, node: &Node) {
+        let Some(agreed) = node.agreement() else { return };
+        let fence = agreed.dropping.iter().filter(|it| it.obstacle.is_none());
+        let purges = agreed.purges.iter().filter(|_| node.is_purging()).map(|it| &it.prefix);
+        for prefix in fence.map(|it| &it.keyspace.prefix).chain(purges) {
+            self.keyspaces.fenced_us.insert(prefix.clone(), world.now_us());
+            self.keyspaces.emptied.insert(prefix.clone());
         }
     }
 
@@ -186,7 +268,10 @@ impl Checker {
         let can_decide = world.now_us() > due_us
             && !world.ids().any(|id| world.is_seeking(id))
             && nodes.iter().all(|it| it.is_ready());
-        if can_decide && nodes.iter().any(|it| it.is_creating_keyspace()) {
+        if can_decide
+            && !self.recoveries.has_disturbed_since(due_us)
+            && nodes.iter().any(|it| it.is_creating_keyspace())
+        {
             return Err(Violation::new(Invariant::Quiescence, "a prefix is still fenced".into()));
         }
         Ok(())
@@ -204,7 +289,9 @@ impl Checker {
         let (node, key) = (sent.request.node, &sent.request.key);
         let known = world.node(node).map(|it| it.shared_settings().keyspaces.to_vec());
         let own = Keyspace::of(key, known.as_deref().unwrap_or_default());
-        let differs = own != Keyspace::of(key, world.keyspaces());
+        let prefix = |it: &Keyspace| it.prefix.len();
+        let differs = own.map(prefix) != Keyspace::of(key, world.keyspaces()).map(prefix);
+        self.note_old_defaults(world, sent);
         let is_apart = differs && (self.may_fork(world) || self.is_left_behind(world, sent))
             || self.is_linearizable(sent) && self.may_be_a_new_cluster(world, node);
         match reply {
@@ -218,13 +305,14 @@ impl Checker {
             }
             _ => {}
         }
-        let forked =
-            self.keyspaces.forked.contains(key).then_some("a second cluster has used the key");
+        let why = self.keyspaces.reasons.get(key).unwrap_or(&"a second cluster has used the key");
+        let forked = self.keyspaces.forked.contains(key).then_some(*why);
         let revived =
             self.keyspaces.revived.contains(key).then_some("restored after the tombstone grace");
         if !self.tally.is_due("replies", forked.or(revived)) {
             self.forget(|it| it == &key[..]);
         }
-        Ok(self.keyspaces.is_forked(key))
+        let is_early = matches!(reply, Reply::Read(_)) && self.keyspaces.overlaps_purge(sent, key);
+        Ok(is_early || self.keyspaces.is_forked(key))
     }
 }

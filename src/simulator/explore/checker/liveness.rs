@@ -1,23 +1,36 @@
-//! Once faults stop, every search, rebuild, move and creation of a keyspace ends.
+//! Once faults stop, every search, rebuild, move, recovery and change of the keyspaces ends, and
+//! every lost node is fenced.
 
 use super::{Checker, Invariant, Violation};
 use crate::world::World;
+use quorate_protocol::Node;
 use quorate_strategies::NodeId;
 
 /// The first thing that a member has not finished.
 fn unfinished(world: &World) -> Option<String> {
+    // The lost nodes may have removed them all.
+    let calls_a_survivor =
+        |node: &Node| node.cluster_state().addresses.iter().any(|(id, _)| !world.has_removed(*id));
     let of = |id: NodeId| {
         let what = match world.node(id) {
+            Some(node) if world.has_lost(id) && !node.is_fenced() && calls_a_survivor(node) => {
+                "runs without a fence"
+            }
+            _ if world.has_removed(id) => return None,
             None if world.is_seeking(id) => "looks for its cluster",
             Some(node) if node.is_bootstrapping() => "reads its data from the others",
             Some(node) if node.cluster_state().next.is_some() => "moves ranges",
             Some(node) if node.is_creating_keyspace() => "has a fenced prefix",
+            Some(node) if node.is_dropping_keyspace() => "drops a keyspace",
+            Some(node) if node.is_purging() => "purges its disk",
+            Some(node) if node.awaits_recovery() => "waits for a recovery",
+            Some(node) if node.is_fenced() => "is fenced",
             Some(node) if node.awaits_keyspaces() => "waits for a keyspace of its file",
             _ => return None,
         };
         Some(format!("{id} still {what}, long after the last fault"))
     };
-    world.ids().filter(|id| !world.has_removed(*id)).find_map(of)
+    world.ids().find_map(of)
 }
 
 impl Checker {
@@ -25,7 +38,9 @@ impl Checker {
         let mut members = world.ids().filter(|id| !world.has_removed(*id));
         if !self.is_healed() {
             Some("a fault lasts, or a node has repeated an incarnation")
-        } else if members.all(|id| world.node(id).is_none()) {
+        } else if world.recoveries.has_split {
+            Some("lost nodes had changed the cluster before a recovery")
+        } else if members.all(|id| world.node(id).is_none()) || world.has_forgotten_recovery() {
             Some("every member has lost its disk")
         } else if world.ids().any(|id| self.may_be_a_new_cluster(world, id)) {
             Some("most founders have lost their disks, and have missed a change")

@@ -76,7 +76,7 @@ impl Checker {
 impl Observer for Checker {
     fn on_request(&mut self, world: &World, sent: &SentRequest) -> Result<(), String> {
         self.follow_files(world);
-        self.request_sent(sent);
+        self.request_sent(world, sent);
         Ok(())
     }
 
@@ -103,6 +103,7 @@ impl Observer for Checker {
 
     fn on_event(&mut self, world: &World) -> Result<(), String> {
         self.events += 1;
+        self.follow_recoveries(world);
         let mut checked = self.check_deadlines(world).and_then(|()| self.follow_keyspaces(world));
         if checked.is_ok() && self.events.is_multiple_of(QUEUE_CHECK_EVERY) {
             checked = self.check_queues(world).and_then(|()| check_storm(world));
@@ -118,6 +119,10 @@ impl Observer for Checker {
         self.note_end(world);
         let state = self.check_state(world).and_then(|()| self.check_summaries(world));
         let state = state.and_then(|()| self.check_progress(world));
+        let excuse = world.recoveries.has_split.then_some("the lost nodes had changed the cluster");
+        if !world.recoveries.all.is_empty() && !self.tally.is_due("recoveries", excuse) {
+            return self.stop(state);
+        }
         let checked = state.and_then(|()| {
             self.linearizable.judge(world, &self.synced_loss, &mut self.marks, &mut self.tally)
         });

@@ -51,11 +51,13 @@ impl Checker {
         if !scan.partial && !page.gaps.is_empty() {
             return Err(wrong("gaps, although it is not partial"));
         }
+        let purged = page.entries.iter().map(|it| &it.key);
         let known = self.keys.keys().chain(self.linearizable.keys());
         let known = known
             .chain(self.sets.keys())
             .chain(&self.keyspaces.forked)
-            .chain(&self.keyspaces.revived);
+            .chain(&self.keyspaces.revived)
+            .chain(purged.filter(|key| self.keyspaces.overlaps_purge(sent, key)));
         let covered: BTreeMap<Bytes, Bytes> = known
             .map(|key| (world.storage_key(key), key.clone()))
             .filter(|(place, key)| after < *place && *place <= end && key.starts_with(&scan.prefix))

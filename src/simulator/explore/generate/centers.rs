@@ -54,11 +54,11 @@ impl Generator {
         }
     }
 
-    fn nodes_in(&self, center: &str) -> Vec<NodeId> {
+    pub fn nodes_in(&self, center: &str) -> Vec<NodeId> {
         (1..).zip(&self.locations).filter(|it| it.1 == center).map(|it| NodeId(it.0)).collect()
     }
 
-    fn centers(&self) -> Vec<&'static str> {
+    pub fn centers(&self) -> Vec<&'static str> {
         NAMES[..BTreeSet::from_iter(&self.locations).len()].to_vec()
     }
 

@@ -5,6 +5,7 @@ use crate::scenario::{ClientRequest, Definition, Setup, Statement, put};
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Level, Operation};
 use quorate_strategies::conflict::SetChange;
+use quorate_strategies::{Choice, Conflict};
 use serde_json::json;
 
 /// The second lies within the first.
@@ -19,6 +20,19 @@ enum Kind {
     Newest,
     Lww,
     Lock,
+}
+
+fn conflict_of(kind: Kind) -> Option<Choice<Conflict>> {
+    let conflict = match kind {
+        Kind::OrSet => json!({ "crdt": { "type": "or_set" } }),
+        Kind::GSet => json!({ "crdt": { "type": "g_set" } }),
+        Kind::Counter => json!({ "crdt": { "type": "pn_counter" } }),
+        Kind::Siblings => json!("vector_clock"),
+        Kind::Newest => json!({ "vector_clock": { "siblings": "newest" } }),
+        Kind::Lww => json!("lww"),
+        Kind::Lock => json!(null),
+    };
+    serde_json::from_value(conflict).unwrap_or_default()
 }
 
 impl Generator {
@@ -71,16 +85,7 @@ impl Generator {
 
     fn keyspace(&mut self, prefix: &str, kind: Kind) -> Keyspace {
         let mut keyspace = Keyspace::new(format!("{prefix}*"), prefix);
-        let conflict = match kind {
-            Kind::OrSet => json!({ "crdt": { "type": "or_set" } }),
-            Kind::GSet => json!({ "crdt": { "type": "g_set" } }),
-            Kind::Counter => json!({ "crdt": { "type": "pn_counter" } }),
-            Kind::Siblings => json!("vector_clock"),
-            Kind::Newest => json!({ "vector_clock": { "siblings": "newest" } }),
-            Kind::Lww => json!("lww"),
-            Kind::Lock => json!(null),
-        };
-        keyspace.conflict = serde_json::from_value(conflict).unwrap_or_default();
+        keyspace.conflict = conflict_of(kind);
         keyspace.linearizable = kind == Kind::Lock;
         if kind != Kind::Lock {
             (keyspace.r, keyspace.w) = match self.range(1..=10) {
@@ -95,7 +100,7 @@ impl Generator {
         keyspace
     }
 
-    fn own_level(&mut self) -> Option<Level> {
+    pub fn own_level(&mut self) -> Option<Level> {
         use Level::*;
         let all = [One, Two, Exactly(3), Quorum, All, LocalOne, LocalQuorum, EachQuorum];
         let level = self.pick(if self.locations.is_empty() { &all[..5] } else { &all });
@@ -113,6 +118,14 @@ impl Generator {
             self.request_in_keyspace(&keyspace.prefix, write, false);
         }
         self.body.extend(has_time.then_some(Statement::Tick(600_000)));
+    }
+
+    /// A write that suits a keyspace, or None if that is linearizable.
+    pub fn write_in(&mut self, keyspace: &Keyspace) -> Option<Operation> {
+        use Kind::*;
+        let kinds = [OrSet, GSet, Counter, Siblings, Newest, Lww];
+        let kind = kinds.into_iter().find(|it| conflict_of(*it) == keyspace.conflict)?;
+        std::iter::repeat_with(|| self.operation_of(kind)).find(|it| !it.is_read())
     }
 
     fn operation_of(&mut self, kind: Kind) -> Operation {

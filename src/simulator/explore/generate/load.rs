@@ -18,7 +18,8 @@ impl Generator {
     /// Pages are mostly tiny, so that faults fall between them.
     fn scan(&mut self) {
         let (prefix, limit) = (self.pick(&["", "", "k", "k1", "k2"]), self.pick(&[1, 1, 2, 100]));
-        let scan = Scan::new(prefix, limit, self.pick(&[Detail::Values, Detail::Records]));
+        let mut scan = Scan::new(prefix, limit, self.pick(&[Detail::Values, Detail::Records]));
+        scan.partial = prefix == "k";
         let (node, from) = (self.node(), self.pick(&["", "", "", "k1"]));
         let request = ClientRequest::new(node, from, Operation::Scan(Box::new(scan)));
         let (level, retries) = (self.level(), self.pick(&[0, 2]));

@@ -118,7 +118,7 @@ impl Generator {
         }
     }
 
-    fn any_change(&mut self) -> Change {
+    pub fn any_change(&mut self) -> Change {
         let mut change = Change::default();
         let kind = self.range(1..=20);
         if kind <= 10 && self.outsider <= self.nodes.into() {
