@@ -170,6 +170,21 @@ fn a_single_node_exports_all_but_its_damaged_block() {
 }
 
 #[test]
+fn a_salvage_does_not_repeat_an_earlier_drop() {
+    let settings = "{replication: {n: 1}, keyspaces: [{name: old, prefix: k}]}";
+    let mut cluster = start(1, settings, 1_000, &[]);
+    ok(&cluster, "keyspace drop old --delete-data");
+    ok(&cluster, "import lines");
+    ok(&cluster, "cluster compact");
+    // The node's own keys are in the first block.
+    damage(&mut cluster, 1, 0);
+    ok(&cluster, "engine salvage n1");
+    cluster.restart(1);
+    let kept = ok(&cluster, "export").lines().count();
+    assert!((900..1_000).contains(&kept), "{kept}");
+}
+
+#[test]
 fn an_export_from_a_backup_equals_that_from_its_cluster() {
     let settings = "replication: {n: 1, linearizable: [\"lock:\"]}
   strategies: {conflict: {vector_clock: {siblings: newest}}}

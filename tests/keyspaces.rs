@@ -1,5 +1,7 @@
 //! Keyspaces, sets and newest-sibling reads, on real nodes and in experiments.
 
+mod changes;
+
 use crate::common::{Cluster, until};
 use crate::experiment_simulation::{measure, trials};
 use quorate_wire::keyspaces_client::KeyspacesClient;
@@ -87,7 +89,7 @@ fn a_node_file_may_add_keyspaces_but_not_change_them() {
 
     edit(&cluster, 2, "n: 2}", "n: 2}, keyspaces: [{name: plain, prefix: 'lock:'}]");
     cluster.restart(2);
-    until("n2 objects", || get(&cluster, 2, "status").to_string().contains("cannot be changed"));
+    until("n2 objects", || get(&cluster, 2, "status").to_string().contains("keyspace alter"));
     let taken = cluster.request(2, "PUT", "/v1/kv/lock:a", &[("if-none-match", "*")], b"x");
     assert_eq!(taken.status, 412);
 

@@ -5,6 +5,7 @@ mod agreement;
 mod centers;
 mod founding;
 mod kills;
+mod recovery;
 
 use crate::common;
 use crate::common::Cluster;

@@ -34,6 +34,7 @@ enum Command {
     #[command(visible_alias = "remove")]
     Leave(Leave),
     Cancel(Cancel),
+    Recover(super::recover::Args),
     Repair(Repair),
     Compact(super::compact::Args),
     Set(super::resize::Args),
@@ -94,6 +95,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Command::Plan(args) => plan::run(args),
         Command::Join(new) => join::run(new, None),
         Command::Replace { lost, new } => join::run(new, Some(lost)),
+        Command::Recover(args) => super::recover::run(args),
         Command::Set(args) => super::resize::run(args),
         Command::Settings(args) => super::settings::run(args),
         Command::Compact(args) => super::compact::run(args),

@@ -7,6 +7,7 @@ use quorate_api::guarantees::{self, Defaults, Guarantees};
 use quorate_api::keyspace::Keyspace;
 use quorate_client::Client;
 use quorate_strategies::{Choice, Conflict, Member, NodeId};
+use std::collections::BTreeSet;
 
 /// All that the guarantees depend on.
 #[derive(Clone)]
@@ -41,6 +42,17 @@ impl Basis {
             silent: all.nodes.iter().filter(|it| it.1.is_err()).map(|it| it.0).collect(),
             defaults: defaults.collect::<Option<_>>()?,
         })
+    }
+
+    /// Whether some member counts fallback replicas for its quorums.
+    pub fn is_sloppy(&self) -> bool {
+        self.defaults.iter().any(|it| it.sloppy) && self.members.len() > self.factor.total()
+    }
+
+    /// The same cluster after a recovery.
+    pub fn recovered(&self, lost: &BTreeSet<NodeId>, factor: &Factor) -> Basis {
+        let members = self.members.iter().filter(|it| !lost.contains(&it.id)).cloned().collect();
+        Basis { members, factor: factor.clone(), ..self.clone() }
     }
 
     pub fn guarantees(&self) -> Vec<Guarantees> {

@@ -1,4 +1,6 @@
-//! `quorate keyspace`: creates and lists keyspaces.
+//! `quorate keyspace`: creates, lists, alters and drops keyspaces.
+
+mod changes;
 
 use super::access::ClusterArgs;
 use super::guarantees::{self, Basis};
@@ -13,7 +15,7 @@ use quorate_strategies::{Choice, Conflict};
 use serde_json::json;
 use std::process::ExitCode;
 
-/// Create and list keyspaces: key prefixes with their own conflict strategy and defaults
+/// Manage keyspaces: key prefixes with their own conflict strategy and defaults
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(subcommand)]
@@ -22,10 +24,12 @@ pub struct Args {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
-    /// Create a keyspace. All members must be up, and no key with its prefix may exist
+    /// Create a keyspace. All members must be up, and no key with its prefix may have a value
     Create(Box<Create>),
     /// List the keyspaces and their guarantees; `-` stands for the cluster's setting
     List(ClusterArgs),
+    Alter(changes::Alter),
+    Drop(changes::Drop),
 }
 
 #[derive(Debug, clap::Args)]
@@ -65,6 +69,8 @@ fn conflict(text: &str) -> Result<Choice<Conflict>, String> {
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     match args.command {
         Command::Create(args) => create(*args),
+        Command::Alter(args) => changes::alter(args),
+        Command::Drop(args) => changes::drop(args),
         Command::List(access) => {
             let ask = async |it: &Client| anyhow::Ok((it.keyspaces().await?, Basis::of(it).await));
             let (all, basis) = access.as_operator(ask)??;
@@ -81,6 +87,12 @@ fn create(args: Create) -> anyhow::Result<ExitCode> {
     let mut new = Keyspace::new(&name, prefix.unwrap_or_else(|| format!("{name}:")));
     (new.conflict, new.linearizable, new.r, new.w, new.ttl_ms) =
         (conflict, linearizable, r, w, ttl_ms);
+    if new.prefix.contains('*') {
+        say(format!(
+            "warning: a prefix is no pattern, so keys must begin with {:?} itself",
+            new.prefix
+        ));
+    }
     let create = async |client: &Client| {
         let warnings = guarantees::weakened_by(client, |it| it.keyspaces.push(new.clone())).await;
         client.create_keyspace(&new).await.map(|()| guarantees::warn(&warnings))
@@ -88,15 +100,19 @@ fn create(args: Create) -> anyhow::Result<ExitCode> {
     let create = async |client: &Client| access.within(create(client)).await;
     let created = access.as_operator(create)?.and_then(|it| it.map_err(|it| it.to_string()));
     if let Err(why) = created {
-        if access.json {
-            print_json(&json!({ "error": why }))?;
-        }
-        say(format!("quorate: {why}"));
-        return Ok(ExitCode::from(FAILED));
+        return refused(&access, &why);
     }
     let text = || format!("keyspace {name} is active for the prefix {:?}\n", new.prefix);
     print_result(access.json, || json!(new), text)?;
     Ok(ExitCode::SUCCESS)
+}
+
+fn refused(access: &ClusterArgs, why: &str) -> anyhow::Result<ExitCode> {
+    if access.json {
+        print_json(&json!({ "error": why }))?;
+    }
+    say(format!("quorate: {why}"));
+    Ok(ExitCode::from(FAILED))
 }
 
 fn table(all: &[Keyspace]) -> String {

@@ -19,7 +19,8 @@
 //! # Invariants
 //!
 //! * Exit codes: 0 success; 1 it ran and failed, or the key was not found; 2 it could not run, or
-//!   the arguments are invalid; 3 an experiment brought no verdict; 130 it was interrupted.
+//!   the arguments are invalid; 3 an experiment brought no verdict; 4 a partial backup or export
+//!   has gaps; 130 it was interrupted.
 //! * Standard output has only the result. With `--json` that is one JSON document. Everything else
 //!   goes to standard error.
 //! * An error of a request tells whether a write may have been done.
@@ -55,6 +56,7 @@ mod man;
 mod plan;
 mod plot;
 mod put;
+mod recover;
 mod redis_port;
 mod replace;
 mod replay;

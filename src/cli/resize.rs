@@ -1,20 +1,25 @@
-//! `quorate cluster set`: changes the replication factor of a running cluster.
+//! `quorate cluster set`: changes the replication factor of a running cluster, or names its data
+//! centre.
 
 use super::access::{ClusterArgs, node_id};
 use super::{FAILED, guarantees, print_result, say};
 use quorate_api::factor::Factor;
+use quorate_api::order::Order;
 use quorate_client::Client;
 use quorate_strategies::NodeId;
+use quorate_wire::StatusReply;
 use serde_json::json;
+use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// Change the replication factor while the cluster serves requests
+/// Change the replication factor, or name the data centre, while the cluster serves requests
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// n=5, or a number per data centre: n=east:3,west:3. One that is left out drops its data
-    #[arg(value_name = "n=FACTOR", value_parser = setting)]
-    factor: Factor,
+    /// n=5, or a number per data centre: n=east:3,west:3. One that is left out drops its data. Or
+    /// data_center=east, for all members that have none
+    #[arg(value_name = "n=FACTOR|data_center=NAME", value_parser = setting)]
+    setting: Setting,
     /// Remove these nodes in the same change
     #[arg(long, value_name = "ID[,ID]", value_delimiter = ',', value_parser = node_id)]
     leave: Vec<NodeId>,
@@ -31,7 +36,21 @@ pub struct Args {
 const POLL: Duration = Duration::from_millis(200);
 const POLLS_UNTIL_WORD: u32 = 50;
 
-fn setting(text: &str) -> Result<Factor, String> {
+#[derive(Clone, Debug)]
+enum Setting {
+    Factor(Factor),
+    DataCenter(String),
+}
+
+fn setting(text: &str) -> Result<Setting, String> {
+    match text.split_once('=') {
+        Some(("data_center", name)) => Ok(Setting::DataCenter(name.to_string())),
+        Some(("n" | "N" | "replication.n", _)) => factor(text).map(Setting::Factor),
+        _ => Err("expected n=FACTOR, such as n=5 or n=east:3,west:3, or data_center=NAME".into()),
+    }
+}
+
+pub(super) fn factor(text: &str) -> Result<Factor, String> {
     match text.split_once('=') {
         Some(("n" | "N" | "replication.n", it)) => {
             it.parse::<Factor>().map_err(|it| it.to_string())
@@ -40,7 +59,14 @@ fn setting(text: &str) -> Result<Factor, String> {
     }
 }
 
-pub fn run(Args { factor, leave, force, no_wait, access }: Args) -> anyhow::Result<ExitCode> {
+pub fn run(Args { setting, leave, force, no_wait, access }: Args) -> anyhow::Result<ExitCode> {
+    let factor = match setting {
+        Setting::Factor(factor) => factor,
+        Setting::DataCenter(name) => {
+            anyhow::ensure!(leave.is_empty(), "`--leave` goes only with n=FACTOR");
+            return name_center(&name, no_wait, &access);
+        }
+    };
     let mut warnings = Vec::new();
     let set = access.as_operator(async |client: &Client| {
         warnings = guarantees::weakened_by(client, |it| it.factor = factor.clone()).await;
@@ -65,6 +91,32 @@ pub fn run(Args { factor, leave, force, no_wait, access }: Args) -> anyhow::Resu
     Ok(ExitCode::SUCCESS)
 }
 
+fn name_center(name: &str, no_wait: bool, access: &ClusterArgs) -> anyhow::Result<ExitCode> {
+    let set = access.as_operator(async |client: &Client| {
+        let order = Order::NameDataCenter { name: name.to_string() };
+        client.order(&order).await.map_err(|error| error.to_string())?;
+        let statuses = client.status_all().await;
+        let epoch = statuses.iter().flat_map(|it| &it.1).map(|it| it.epoch).max();
+        let is_done = |it: &StatusReply| match it.members.iter().any(|it| it.data_center.is_empty())
+        {
+            true if Some(it.epoch) > epoch => Err("the change was cancelled".to_string()),
+            has_unnamed => Ok(!has_unnamed),
+        };
+        if !no_wait {
+            access.within(super::wait::until_at_rest(client, &BTreeSet::new(), is_done)).await??;
+        }
+        Ok::<(), String>(())
+    })?;
+    if let Err(error) = set {
+        say(format!("quorate: {error}"));
+        return Ok(ExitCode::from(FAILED));
+    }
+    let (state, text) = if no_wait { ("moving", "accepted") } else { ("done", "in effect") };
+    let document = || json!({ "data_center": name, "state": state });
+    print_result(access.json, document, || format!("data_center={name}: {text}\n"))?;
+    Ok(ExitCode::SUCCESS)
+}
+
 /// Until the factor is in effect and the running members have cleaned up, so that another change
 /// can follow.
 async fn wait(client: &Client, factor: &Factor) -> Result<(), String> {
@@ -80,7 +132,9 @@ async fn wait(client: &Client, factor: &Factor) -> Result<(), String> {
         let members = views.flat_map(|it| &it.status.members).filter(|it| it.verdict == "up");
         let is_clean =
             epoch == 1 || members.clone().all(|it| it.epoch >= epoch && it.change.is_empty());
-        match newest.hello.agreement.as_ref().filter(|it| it.next_factor.is_none()) {
+        // A node sends its agreement before its status, and may change its epoch in between.
+        let agreed = running().flat_map(|it| &it.hello.agreement).max_by_key(|it| it.revision);
+        match agreed.filter(|it| it.next_factor.is_none()) {
             Some(it) if it.settings.factor() != *factor => {
                 return Err(format!("the change was cancelled; n is {}", it.settings.factor()));
             }

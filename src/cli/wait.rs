@@ -6,6 +6,7 @@ use quorate_client::{Client, ClientError, Options};
 use quorate_strategies::NodeId;
 use quorate_wire::StatusReply;
 use serde_json::json;
+use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
@@ -51,6 +52,35 @@ pub fn run(Args { nodes, access }: Args) -> anyhow::Result<ExitCode> {
             said = Instant::now();
         }
         std::thread::sleep(POLL);
+    }
+}
+
+/// Returns the members when they are at rest, and `is_done` accepts the status of one. The `gone`
+/// nodes have no say.
+pub(super) async fn until_at_rest(
+    client: &Client,
+    gone: &BTreeSet<NodeId>,
+    is_done: impl Fn(&StatusReply) -> Result<bool, String>,
+) -> Result<Vec<String>, String> {
+    let mut said = Instant::now();
+    loop {
+        let mut answers = client.status_all().await;
+        answers.retain(|(id, _)| !gone.contains(id));
+        let newest = answers.iter().flat_map(|it| &it.1).max_by_key(|it| it.epoch);
+        let view = newest.ok_or("no member answers; the change continues when they are back")?;
+        let is_silent = |id: &NodeId| answers.iter().any(|it| it.0 == *id && it.1.is_err());
+        let mut ids = view.members.iter().map(|it| NodeId(it.id));
+        let why = match (at_rest(&answers, &[]), ids.clone().find(is_silent)) {
+            (Ok(members), _) if is_done(view)? => return Ok(members),
+            (_, Some(id)) => format!("{id} does not answer"),
+            (Err(why), _) if !ids.any(|id| gone.contains(&id)) => why,
+            _ => "data is moving".to_string(),
+        };
+        if said.elapsed() >= 2 * WORD {
+            say(format!("still waiting: {why}"));
+            said = Instant::now();
+        }
+        tokio::time::sleep(POLL).await;
     }
 }
 

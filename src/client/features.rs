@@ -14,6 +14,14 @@ pub struct Description {
     pub hello: Hello,
 }
 
+impl Description {
+    /// Orders the states of nodes: by their number of recoveries, and then by their epochs. A node
+    /// that a recovery has given up may be in a later epoch than the survivors.
+    pub fn position(&self) -> (usize, u64) {
+        (self.hello.recoveries().len(), self.status.epoch)
+    }
+}
+
 /// The answers of all members.
 #[derive(Debug)]
 #[non_exhaustive]
@@ -30,7 +38,11 @@ impl Descriptions {
         // A node with another cluster's data is not ready.
         let answers = self.nodes.iter().filter_map(|(_, it)| it.as_ref().ok());
         let best = answers.max_by_key(|it| {
-            (it.status.ready, it.hello.agreement.as_ref().map(|agreement| agreement.revision))
+            (
+                it.position().0,
+                it.status.ready,
+                it.hello.agreement.as_ref().map(|agreement| agreement.revision),
+            )
         });
         let agreement = best.and_then(|it| it.hello.agreement.as_ref());
         agreement.filter(|it| it.features.contains(feature)).ok_or_else(|| {

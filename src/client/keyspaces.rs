@@ -8,10 +8,10 @@ use quorate_wire::{Ask, Told};
 use std::time::{Duration, Instant};
 
 /// How long members may take to activate a feature, or to hear of a new keyspace.
-const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
-const POLL: Duration = Duration::from_millis(50);
+pub(super) const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
+pub(super) const POLL: Duration = Duration::from_millis(50);
 /// Every member reads all its keys.
-const CREATION_LIMIT: Duration = Duration::from_secs(3_600);
+pub(super) const CREATION_LIMIT: Duration = Duration::from_secs(3_600);
 
 impl Client {
     /// The active keyspaces, including one for each prefix in `replication.linearizable`.
@@ -42,13 +42,7 @@ impl Client {
                 }
                 Err(cause) => return Err(ClientError::Undecided { node, cause }),
             };
-        // A member that has not heard of it yet would reject the first requests.
-        let began = Instant::now();
-        while began.elapsed() < AGREEMENT_LIMIT
-            && self.status_all().await.iter().flat_map(|it| &it.1).any(|it| it.epoch < epoch)
-        {
-            tokio::time::sleep(POLL).await;
-        }
+        self.await_members(epoch).await;
         Ok(())
     }
 

@@ -46,6 +46,7 @@ mod features;
 mod gateway;
 mod keyspaces;
 mod merging;
+mod orders;
 mod pending;
 mod retry;
 mod routing;
@@ -432,11 +433,9 @@ impl Client {
         let asked = routing.nodes.iter().map(|node| order(node.id, node.address()));
         let mut all = futures_util::future::join_all(asked).await;
         loop {
-            let newest = all
-                .iter()
-                .filter_map(|it| Some(&it.1.as_ref().ok()?.status))
-                .max_by_key(|it| it.epoch);
-            let members = newest.into_iter().flat_map(|status| &status.members);
+            let newest =
+                all.iter().filter_map(|it| it.1.as_ref().ok()).max_by_key(|it| it.position());
+            let members = newest.into_iter().flat_map(|it| &it.status.members);
             let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id));
             let new =
                 futures_util::future::join_all(new.map(|it| order(NodeId(it.id), &it.grpc))).await;

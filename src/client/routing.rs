@@ -78,6 +78,8 @@ pub(super) struct ClusterLayout {
     pub topology: Topology,
     partitioning: Choice<Partitioning>,
     factor: Factor,
+    /// How many the cluster has had.
+    pub recoveries: usize,
     /// Whether all members can read the levels of data centres.
     pub knows_centers: bool,
     /// Ascending by id, like the topology's members.
@@ -110,7 +112,8 @@ impl ClusterLayout {
         let factor = hello.factor().unwrap_or(Factor::Total(status.replicas as usize));
         let knows_centers = matches!(factor, Factor::PerCenter(_))
             || hello.agreement.as_ref().is_some_and(|it| it.features.contains(REPLICATION));
-        Ok(ClusterLayout { topology, partitioning, factor, knows_centers, addresses })
+        let recoveries = hello.recoveries().len();
+        Ok(ClusterLayout { topology, partitioning, factor, recoveries, knows_centers, addresses })
     }
 
     pub fn epoch(&self) -> u64 {

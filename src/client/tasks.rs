@@ -6,6 +6,7 @@ use super::routing::{ClusterLayout, Node, Routing};
 use super::{ClientError, Description, Options, Shared, socket};
 use quorate_api::Reply;
 use quorate_api::cluster::Hello;
+use quorate_api::order::Order;
 use quorate_security::Connector;
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frame, Frames, Kind, single};
@@ -136,8 +137,8 @@ async fn update_layout(shared: &Shared, context: &SessionContext, turn: usize) {
     for node in up {
         let Ok(answer) = describe(shared, node.id, node.address()).await else { continue };
         let Ok(layout) = ClusterLayout::of(&answer) else { continue };
-        let least = routing.layout.epoch() + u64::from(!is_first);
-        if layout.epoch() >= least && layout != routing.layout {
+        let least = (routing.layout.recoveries, routing.layout.epoch() + u64::from(!is_first));
+        if answer.position() >= least && layout != routing.layout {
             return install(shared, &routing, layout, context).await;
         } else if !std::mem::take(&mut is_first) {
             return;
@@ -176,7 +177,7 @@ pub(super) async fn first_status(
     timeout: Duration,
 ) -> Result<Description, ClientError> {
     let asked = seeds.iter().map(async |seed| {
-        (seed, exchange(connector, &seed.to_string(), &Ask::Status, timeout).await)
+        (seed, exchange(connector, &seed.to_string(), (&Ask::Status, None), timeout).await)
     });
     let (mut tried, mut found) = (Vec::new(), Vec::new());
     let mut refusal: Option<ClientError> = None;
@@ -191,7 +192,7 @@ pub(super) async fn first_status(
             Err(cause) => tried.push(format!("{seed} ({cause})")),
         }
     }
-    found.sort_by_key(|(_, it)| Reverse((it.status.epoch, it.status.ready)));
+    found.sort_by_key(|(_, it)| Reverse((it.position(), it.status.ready)));
     let mut found = found.into_iter();
     let error = refusal.unwrap_or(ClientError::NoSeed { tried: tried.join(", ") });
     let (first, best) = found.next().ok_or(error)?;
@@ -293,19 +294,20 @@ pub(super) async fn ask(
     question: &Ask,
     timeout: Duration,
 ) -> Result<(Told, Hello), String> {
-    exchange(connector, address, question, timeout).await.map_err(|error| error.to_string())
+    exchange(connector, address, (question, None), timeout).await.map_err(|error| error.to_string())
 }
 
 /// If the node refuses the connection, the error holds a [`ClientError::Refused`].
-async fn exchange(
+pub(super) async fn exchange(
     connector: &Connector,
     address: &str,
-    question: &Ask,
+    (question, order): (&Ask, Option<&Order>),
     timeout: Duration,
 ) -> io::Result<(Told, Hello)> {
     let mut stream = connector.connect(address, None, timeout).await?;
     let answer = async {
         let mut hello = connector.hello();
+        hello.order = order.cloned().map(Box::new);
         hello.forward_to = connector.is_indirect().then(|| address.to_string());
         stream.send(&single(Kind::Ask, &(question.clone(), hello))).await?;
         let frame = socket::receive(&mut stream, &mut Frames::default()).await?;

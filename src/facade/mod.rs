@@ -33,7 +33,8 @@ pub mod message {
     pub use quorate_api::{
         Ballot, Digest, EMBEDDED_JSON, Failure, Header, KeyRequest, LastHeard, Level, MemberState,
         Message, Operation, Outcome, READ_ONLY, Refused, Reply, Request, RequestId, UnknownLevel,
-        atomic, cluster, extension, factor, guarantees, keyspace, room, scan, spread, token, ttl,
+        atomic, cluster, extension, factor, guarantees, keyspace, order, recovery, room, scan,
+        spread, token, ttl,
     };
 
     #[deprecated(note = "use `LastHeard`")]

@@ -12,6 +12,7 @@
 //! round, except once per epoch for the new members to be on disk.
 
 mod event_loop;
+mod recovery;
 mod redis;
 mod replies;
 mod search;
@@ -116,6 +117,8 @@ pub struct State {
     logged_refusals: usize,
     /// Those that the log has warned of.
     removed_callers: std::collections::BTreeSet<quorate_strategies::NodeId>,
+    /// The data folder says that this node is fenced, or the log why it cannot.
+    has_noted_fence: bool,
     /// The later incarnation of this node that the log has told of.
     newer_self: Option<u64>,
     /// None: the node has its cluster.
@@ -165,10 +168,7 @@ impl Driver {
                 let id = self.state.sessions.next_id();
                 self.watch(&mut stream, Owner::Session(id));
                 self.state.sessions.open(Socket::new(stream, frames), permit, caller);
-                self.take_requests(id);
-                if self.shared.is_stopping() {
-                    self.state.sessions.stop(id, STOPPING);
-                }
+                self.begin_session(id);
             }
             Inbound::Redis(connection) => self.open_redis(connection),
             Inbound::RedisEvicted(id) => self.state.redis.evict(id),
@@ -204,13 +204,16 @@ impl Driver {
                 self.handle_call(Waiter::Once(reply), begun_us, request);
             }
             Inbound::Change { change, factor, reply } => {
-                self.order(reply, |tag| match factor {
-                    Some(factor) => Input::Resize { tag, factor, change },
-                    None => Input::Change { tag, change },
+                self.order(reply, |it, tag| match factor {
+                    Some(factor) => it.step(Input::Resize { tag, factor, change }),
+                    None => it.step(Input::Change { tag, change }),
                 });
             }
             Inbound::CreateKeyspace { keyspace, reply } => {
-                self.order(reply, |tag| Input::CreateKeyspace { tag, keyspace });
+                self.order(reply, |it, tag| it.step(Input::CreateKeyspace { tag, keyspace }));
+            }
+            Inbound::Order { order, reply } => {
+                self.order(reply, |it, tag| it.node.order(tag, *order, &mut it.state.effects));
             }
             Inbound::Search(sighting) => self.sighted(sighting),
             Inbound::Input(input) => self.step_or_hold(input),
@@ -227,6 +230,13 @@ impl Driver {
         }
     }
 
+    fn begin_session(&mut self, id: super::inbox::SessionId) {
+        self.take_requests(id);
+        if self.shared.is_stopping() {
+            self.state.sessions.stop(id, STOPPING);
+        }
+    }
+
     fn drain(&mut self, reply: oneshot::Sender<()>) {
         self.state.sessions.ids().into_iter().for_each(|id| self.state.sessions.close(id));
         self.state.redis.close_all();
@@ -234,14 +244,14 @@ impl Driver {
     }
 
     /// Hands an operator's request to the node.
-    fn order(&mut self, reply: oneshot::Sender<Reply>, input: impl FnOnce(u64) -> Input) {
+    fn order(&mut self, reply: oneshot::Sender<Reply>, hand: impl FnOnce(&mut Self, u64)) {
         if self.state.search.is_some() {
             return drop(reply.send(Reply::Failed(Failure::Overloaded { what: SEEKING.into() })));
         }
         let (waiter, since_us) = (Waiter::Once(reply), self.now.mono_us);
         let tag =
             self.state.waiting.insert(Pending { waiter, kind: Kind::Put, bytes: 0, since_us });
-        self.step(input(tag));
+        hand(self, tag);
     }
 
     fn step_or_hold(&mut self, input: Input) {
@@ -395,6 +405,7 @@ impl Driver {
     /// Carries out what is left to do, then saves and sends everything.
     fn finish_round(&mut self) {
         self.carry_out();
+        self.keep_fence();
         self.continue_redis();
         while self.storage.commits_inline() && !self.state.saves.is_empty() {
             let saved = self.storage.commit(std::mem::take(&mut self.state.saves));
@@ -469,8 +480,8 @@ impl Driver {
         if !members.has(self.shared.id()) {
             tracing::warn!("this node has left the cluster; stop it, or join with another id");
         }
-        let addresses = members.addresses.iter().map(|(id, at)| (*id, at.grpc.clone()));
-        self.peers.set_members(&addresses.collect());
+        self.link_to(members);
+        self.log_recoveries(&state);
         if let Some(agreement) = &state.agreement
             && state.agreement != self.identity.agreement()
         {
@@ -600,6 +611,8 @@ impl Driver {
             keyspace_problem: self.node.keyspace_problem(),
             wait: self.state.search.as_ref().map(|it| it.wait.clone()),
             is_settling: self.node.is_settling(),
+            is_purging: self.node.is_purging(),
+            is_fenced: self.node.is_fenced(),
             warnings: self.warnings(),
             driver: self.stats(),
         }

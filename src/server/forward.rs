@@ -19,7 +19,7 @@ const CREATION_LIMIT: Duration = Duration::from_secs(3_600);
 /// It is sent with this node's credentials, so the caller's rights must have been checked.
 pub async fn ask(
     node: &NodeHandle,
-    address: Option<String>,
+    Hello { forward_to: address, order, .. }: Hello,
     question: &Ask,
 ) -> io::Result<Option<(Told, Hello)>> {
     let Some(address) = address else { return Ok(None) };
@@ -29,13 +29,16 @@ pub async fn ask(
     if id == node.shared.id() {
         return Ok(None);
     }
+    let connector = node.security.connector();
+    let mut hello = connector.hello();
+    hello.order.clone_from(&order);
     let exchange = async {
-        let connector = node.security.connector();
         let mut stream = connector.connect(address, Some(id), CONNECT_LIMIT).await?;
-        stream.send(&single(Kind::Ask, &(question.clone(), connector.hello()))).await?;
+        stream.send(&single(Kind::Ask, &(question.clone(), hello))).await?;
         receive(&mut stream, &mut Frames::default(), None).await
     };
     let limit = match question {
+        _ if order.is_some() => CREATION_LIMIT,
         Ask::Status => STATUS_LIMIT,
         Ask::CreateKeyspace(_) => CREATION_LIMIT,
         _ => ORDER_LIMIT,

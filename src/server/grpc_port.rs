@@ -18,7 +18,9 @@ use super::inbox::Inbound;
 use super::join;
 use super::listener::{Listener, handshake};
 use super::socket;
+use quorate_api::Outcome;
 use quorate_api::cluster::{Hello, NodeInfo};
+use quorate_api::order::Order;
 use quorate_protocol::Input;
 use quorate_security::{Secret, Stream};
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
@@ -214,14 +216,19 @@ impl GrpcPort {
         caller: &Caller,
         (ask, hello): (Ask, Hello),
     ) -> io::Result<(Told, Hello)> {
-        let answer = match caller.check_ask(&ask) {
+        let order = hello.order.as_deref().cloned();
+        let access = order.iter().try_for_each(|it| caller.check_order(it));
+        let answer = match access.and_then(|()| caller.check_ask(&ask)) {
             Err(denied) => (Told::Refused(denied.to_string()), self.node.shared.hello()),
-            Ok(()) => match super::forward::ask(&self.node, hello.forward_to, &ask).await? {
+            Ok(()) => match super::forward::ask(&self.node, hello, &ask).await? {
                 Some(answer) => answer,
                 None => {
                     let mut info = join::own_info(&self.node.config);
                     info.is_listening = self.node.shared.holds_requests();
-                    let told = self.answer(ask, &mut info).await?;
+                    let told = match self.carry_out(order).await {
+                        Ok(()) => self.answer(ask, &mut info).await?,
+                        Err(why) => Told::Refused(why),
+                    };
                     let mut own = self.node.shared.hello();
                     own.node = Some(info.into());
                     own.founding_factor = Some(self.node.config.cluster.replication.factor());
@@ -232,6 +239,15 @@ impl GrpcPort {
         Ok(match answer {
             (Told::Status(status), hello) => (Told::Status(caller.redact(status)), hello),
             other => other,
+        })
+    }
+
+    async fn carry_out(&self, order: Option<Order>) -> Result<(), String> {
+        let Some(order) = order else { return Ok(()) };
+        self.node.order(order).await.map_err(|failure| {
+            let is_open = failure.outcome() == Outcome::Unknown;
+            let advice = if is_open { ". It may still take place; repeat the command" } else { "" };
+            format!("{}{advice}", super::keyspaces::status_of(failure).message())
         })
     }
 
@@ -253,6 +269,8 @@ impl GrpcPort {
                     Some(report) => {
                         info.warnings.clone_from(&report.warnings);
                         info.is_seeking = report.wait.is_some();
+                        (info.is_purging, info.is_fenced) = (report.is_purging, report.is_fenced);
+                        info.is_rebuilding = report.node.has_empty_disk;
                         Told::Status(self.node.status(&report).await)
                     }
                     None => Told::Refused(STOPPING.to_string()),

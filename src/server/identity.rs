@@ -28,7 +28,7 @@ use quorate_api::cluster::{Agreement, FEATURES, SharedSettings};
 use quorate_engine::lock::Lock;
 use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{Boot, Settings};
-use quorate_strategies::NodeId;
+use quorate_strategies::{Member, NodeId};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fs::{self, File};
@@ -47,6 +47,8 @@ const RESERVE: &str = "identity.reserve";
 const RESERVE_BYTES: usize = 64 << 10;
 /// Holds the epoch of members that this node does not know. An operator may remove it.
 const OUTDATED: &str = "outdated";
+/// Exists once the cluster has recovered without this node.
+const FENCED: &str = "fenced";
 /// So many earlier starts are remembered.
 const STARTS: usize = 1_000;
 
@@ -254,6 +256,15 @@ impl Identity {
         File::open(&self.folder)?.sync_all()
     }
 
+    pub fn mark_fenced(&self) -> io::Result<()> {
+        File::create(self.folder.join(FENCED))?.sync_all()?;
+        File::open(&self.folder)?.sync_all()
+    }
+
+    pub fn is_fenced(&self) -> bool {
+        self.folder.join(FENCED).exists()
+    }
+
     pub fn outdated_by(&self) -> Option<u64> {
         fs::read_to_string(self.folder.join(OUTDATED)).ok()?.parse().ok()
     }
@@ -391,6 +402,15 @@ pub fn checkpoint_of(folder: &Path) -> Result<u64, IdentityError> {
     Ok(read(&folder.join(FILE), wall_s)?.map_or(0, |stored| stored.checkpoint))
 }
 
+/// The revision of the latest purge that the node of a data folder has heard of.
+///
+/// # Errors
+/// If the identity cannot be read.
+pub fn latest_purge(folder: &Path) -> Result<Option<u64>, IdentityError> {
+    let agreement = read(&folder.join(FILE), u64::MAX)?.and_then(|it| it.agreement);
+    Ok(agreement.and_then(|it| Some(it.purges.last()?.revision)))
+}
+
 /// What [`Identity::members`] would be, without a start. None if the folder has a cluster id.
 pub fn members_without_id(folder: &Path) -> Result<Option<ClusterState>, IdentityError> {
     let stored = read(&folder.join(FILE), u64::MAX)?;
@@ -455,7 +475,11 @@ impl Stored {
         let names_no_stranger = self.members.as_ref().is_some_and(|state| {
             let known = || state.members.iter().chain(state.next.iter().flatten());
             let mut named = layout.members.iter();
-            named.all(|it| known().any(|known| known == it) || state.removed.contains(&it.id))
+            // The cluster may have given it a data centre since.
+            let is = |it: &Member, known: &Member| {
+                known == it || *it == Member { data_center: String::new(), ..known.clone() }
+            };
+            named.all(|it| known().any(|known| is(it, known)) || state.removed.contains(&it.id))
         });
         if layout.members != self.layout.members && !names_no_stranger {
             let (was, is) = (self.layout.describe_members(), layout.describe_members());

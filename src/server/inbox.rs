@@ -9,6 +9,7 @@ use bytes::Bytes;
 use mio::{Poll, Token, Waker};
 use quorate_api::cluster::{Agreement, InactiveFeature};
 use quorate_api::keyspace::Keyspace;
+use quorate_api::order::Order;
 use quorate_api::{Reply, Request};
 use quorate_protocol::topology::{ClusterState, TopologyChange};
 use quorate_protocol::{Input, Status, Ticket};
@@ -82,6 +83,10 @@ pub enum Inbound {
         keyspace: Box<Keyspace>,
         reply: oneshot::Sender<Reply>,
     },
+    Order {
+        order: Box<Order>,
+        reply: oneshot::Sender<Reply>,
+    },
     Search(super::founding::Sighting),
     /// Goes to the node as it is.
     Input(Input),
@@ -108,6 +113,8 @@ pub struct Report {
     /// Why the node has no cluster yet.
     pub wait: Option<quorate_protocol::founding::Wait>,
     pub is_settling: bool,
+    pub is_purging: bool,
+    pub is_fenced: bool,
     pub warnings: Vec<String>,
     pub driver: super::metrics::DriverStats,
 }

@@ -47,7 +47,8 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 
 const NO_MAJORITY: &str = "A change of the members needs a majority of the first seven. Start \
-                           all that are down; if their disks are lost, with empty folders";
+                           all that are down; if their disks are lost, with empty folders. If they \
+                           are gone for good, see `quorate cluster recover`";
 
 pub const CONNECT_LIMIT: Duration = Duration::from_secs(1);
 pub const QUESTION_LIMIT: Duration = Duration::from_secs(3);
@@ -542,6 +543,11 @@ fn joining(
 ) -> Result<Option<(Member, Address)>, Status> {
     let (id, address) =
         (NodeId(new.id), Address { grpc: new.grpc.clone(), http: new.http.clone() });
+    if members.is_recovering() && members.removed.contains(&id) {
+        return Err(Status::invalid_argument(format!(
+            "{id} was lost; give the new node another `id`"
+        )));
+    }
     if members.has(id) {
         let known = members.addresses.iter().find(|(other, _)| *other == id);
         return match known {

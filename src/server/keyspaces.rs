@@ -1,12 +1,14 @@
-//! Lists and creates keyspaces, for HTTP, frames and gRPC.
+//! Lists, creates, alters and drops keyspaces, for HTTP, frames and gRPC.
 
 use super::budget::shortened;
 use super::handle::NodeHandle;
 use super::inbox::Inbound;
 use quorate_api::keyspace::Keyspace;
+use quorate_api::order::Order;
 use quorate_api::{Failure, Reply};
+use quorate_wire::keyspace_changes_server::KeyspaceChanges;
 use quorate_wire::keyspaces_server::Keyspaces;
-use quorate_wire::{KeyspaceList, ListKeyspacesRequest};
+use quorate_wire::{AlterKeyspaceRequest, DropKeyspaceRequest, KeyspaceList, ListKeyspacesRequest};
 use std::sync::Arc;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
@@ -22,9 +24,20 @@ impl NodeHandle {
 
     /// Returns when the keyspace is active.
     pub async fn create_keyspace(&self, keyspace: Keyspace) -> Result<(), Failure> {
+        self.decided(|reply| Inbound::CreateKeyspace { keyspace: keyspace.into(), reply }).await
+    }
+
+    /// Returns when the members have agreed on it.
+    pub async fn order(&self, order: Order) -> Result<(), Failure> {
+        self.decided(|reply| Inbound::Order { order: order.into(), reply }).await
+    }
+
+    async fn decided(
+        &self,
+        asked: impl FnOnce(oneshot::Sender<Reply>) -> Inbound,
+    ) -> Result<(), Failure> {
         let (reply, answered) = oneshot::channel();
-        let sent =
-            self.inbox.send(Inbound::CreateKeyspace { keyspace: keyspace.into(), reply }).await;
+        let sent = self.inbox.send(asked(reply)).await;
         sent.map_err(|_| Failure::Disconnected { maybe_done: false })?;
         match answered.await.map_err(|_| Failure::Disconnected { maybe_done: true })? {
             Reply::Failed(failure) => Err(failure),
@@ -33,13 +46,19 @@ impl NodeHandle {
     }
 }
 
-pub async fn create(node: &NodeHandle, given: quorate_wire::Keyspace) -> Result<(), Status> {
-    let invalid = |why: String| Status::invalid_argument(shortened(why));
-    let keyspace = Keyspace::try_from(given).map_err(|error| invalid(error.to_string()))?;
-    node.create_keyspace(keyspace).await.map_err(|failure| match failure {
+fn invalid(why: impl ToString) -> Status {
+    Status::invalid_argument(shortened(why.to_string()))
+}
+
+pub fn status_of(failure: Failure) -> Status {
+    match failure {
         Failure::Invalid(why) => invalid(why),
         other => Status::unavailable(other.to_string()),
-    })
+    }
+}
+
+pub async fn create(node: &NodeHandle, given: quorate_wire::Keyspace) -> Result<(), Status> {
+    node.create_keyspace(Keyspace::try_from(given).map_err(invalid)?).await.map_err(status_of)
 }
 
 pub struct KeyspaceService(pub Arc<NodeHandle>);
@@ -65,5 +84,25 @@ impl Keyspaces for KeyspaceService {
         request: Request<quorate_wire::Keyspace>,
     ) -> Result<Response<KeyspaceList>, Status> {
         create(&self.0, request.into_inner()).await.map(|()| self.list())
+    }
+}
+
+#[tonic::async_trait]
+impl KeyspaceChanges for KeyspaceService {
+    async fn alter_keyspace(
+        &self,
+        request: Request<AlterKeyspaceRequest>,
+    ) -> Result<Response<KeyspaceList>, Status> {
+        let order = Order::try_from(request.into_inner()).map_err(invalid)?;
+        self.0.order(order).await.map(|()| self.list()).map_err(status_of)
+    }
+
+    async fn drop_keyspace(
+        &self,
+        request: Request<DropKeyspaceRequest>,
+    ) -> Result<Response<KeyspaceList>, Status> {
+        let DropKeyspaceRequest { name, delete_data: deletes_data } = request.into_inner();
+        let dropped = self.0.order(Order::DropKeyspace { name, deletes_data }).await;
+        dropped.map(|()| self.list()).map_err(status_of)
     }
 }

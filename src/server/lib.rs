@@ -88,12 +88,14 @@ mod waiting;
 
 #[doc(hidden)]
 pub use founding::{NotFounded, init};
-pub use identity::{ENGINE, IdentityError, checkpoint_of, copy_identity, mark_incomplete};
+pub use identity::{
+    ENGINE, IdentityError, checkpoint_of, copy_identity, latest_purge, mark_incomplete,
+};
 pub use join::{check_location, cluster_id};
 pub use migration::migrate;
 #[doc(hidden)]
 pub use migration::{holds_first_format, is_first_format, mark_restored};
-pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED, client_key};
+pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, PURGED, STREAMED, client_key};
 pub use security::Security;
 pub use start::{ServeError, StartOptions, UnderTest, check, run, run_setup, run_with};
 

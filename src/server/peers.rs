@@ -414,6 +414,10 @@ impl Peers {
         }
     }
 
+    pub fn hello(&self, slot: usize) -> Option<&Hello> {
+        self.incoming.get(slot).map(|it| &it.hello)
+    }
+
     /// Compares the hello of a connection with this node's own, unless that has been done.
     pub fn admit(&mut self, slot: usize, header: &Header, node: &Node) -> Result<(), Mismatch> {
         let Some(incoming) = self.incoming.get_mut(slot).filter(|it| !it.is_admitted) else {

@@ -31,6 +31,7 @@ use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{BadSettings, Settings};
 use quorate_security::SecurityError;
 use quorate_strategies::NodeId;
+use quorate_wire::keyspace_changes_server::KeyspaceChangesServer;
 use quorate_wire::keyspaces_server::KeyspacesServer;
 use quorate_wire::scans_server::ScansServer;
 use quorate_wire::store_server::StoreServer;
@@ -490,6 +491,8 @@ fn serve_grpc(
     let keyspaces = KeyspacesServer::new(KeyspaceService(Arc::clone(node)));
     let scans = ScansServer::new(ClientService { port: Arc::clone(&port) });
     let routes = tonic::service::Routes::new(store).add_service(scans).add_service(keyspaces);
+    let changes = KeyspaceChangesServer::new(KeyspaceService(Arc::clone(node)));
+    let routes = routes.add_service(changes.max_decoding_message_size(1_024));
     let routes = routes.add_service(crate::factor::service(node));
     let routes = routes.add_service(crate::compaction::service(node));
     let routes = routes.add_service(founding::service(node));

@@ -5,7 +5,8 @@
 
 use super::{Answer, Failure, Put, Reply, Request, Shown, Written, failure, reply, request};
 use bytes::Bytes;
-use quorate_api::keyspace::Keyspace;
+use quorate_api::keyspace::{Alteration, Keyspace};
+use quorate_api::order::Order;
 use quorate_api::{Level, Operation};
 use quorate_strategies::conflict::{self, Payload, SetChange, Version};
 
@@ -178,6 +179,19 @@ impl TryFrom<super::Keyspace> for Keyspace {
         (keyspace.r, keyspace.w) = (decode_level(given.r)?, decode_level(given.w)?);
         (keyspace.linearizable, keyspace.ttl_ms) = (given.linearizable, given.ttl_ms);
         Ok(keyspace)
+    }
+}
+
+impl TryFrom<super::AlterKeyspaceRequest> for Order {
+    type Error = Malformed;
+
+    fn try_from(given: super::AlterKeyspaceRequest) -> Result<Self, Malformed> {
+        let mut change = Alteration::default();
+        change.name = given.new_name;
+        change.r = given.r.map(decode_level).transpose()?;
+        change.w = given.w.map(decode_level).transpose()?;
+        change.ttl_ms = given.ttl_ms.map(|ms| (ms > 0).then_some(ms));
+        Ok(Order::AlterKeyspace { name: given.name, change })
     }
 }
 

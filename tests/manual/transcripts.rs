@@ -193,11 +193,16 @@ fn the_operator_procedures_run() {
         "docs/http.md",
         "docs/scans.md",
         "docs/backup.md",
-        "docs/recovery.md",
+        "docs/restore.md",
         "docs/repair.md",
         "docs/salvage.md",
         "docs/membership.md",
     ]);
+}
+
+#[test]
+fn the_recovery_procedures_run() {
+    follow(&["docs/operations.md", "docs/recovery.md"]);
 }
 
 #[test]

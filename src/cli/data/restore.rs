@@ -11,7 +11,7 @@ use super::scan::escaped;
 use super::session::{Session, TransferArgs};
 use super::writer::Writer;
 use super::{Bump, apply_bump, warn_of_fencing};
-use crate::cli::{print_result, say};
+use crate::cli::{guarantees, print_result, say};
 use anyhow::{Context, ensure};
 use bytes::Bytes;
 use quorate_api::keyspace::Keyspace;
@@ -57,6 +57,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         archive.manifest.finished_at_ms.is_some(),
         "the backup in {folder} is incomplete; run `quorate backup` again to resume it"
     );
+    guarantees::warn(&archive.caveats());
     if args.check {
         read(&archive, "checked", |_, _| Ok(()))?;
         let keys = archive.keys();

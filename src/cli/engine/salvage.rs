@@ -10,10 +10,11 @@ use quorate_engine::inspect::SalvagedTable;
 use quorate_engine::wal::Replayed;
 use quorate_engine::{Engine, EngineError, Lsm, Write};
 use quorate_server::{
-    CHECKPOINT, ENGINE, checkpoint_of, is_first_format, mark_incomplete, mark_restored,
+    CHECKPOINT, ENGINE, PURGED, checkpoint_of, is_first_format, latest_purge, mark_incomplete,
+    mark_restored,
 };
 use serde_json::{Value, json};
-use std::ops::Bound;
+use std::ops::{Bound, RangeBounds};
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -61,13 +62,13 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     }
     let tables = prepared.commit()?;
     drop(inspection);
-    let replayed = if loses { Some(reopen(&dir, is_old)?) } else { None };
+    let replayed = if loses { Some(reopen(&dir, is_old, &tables)?) } else { None };
     report(args.place.json, &tables, replayed.as_ref().filter(|_| has_hole), loses)?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Cuts the log if it has a hole, and notes in the engine that writes are missing.
-fn reopen(dir: &Path, is_old: bool) -> anyhow::Result<Replayed> {
+fn reopen(dir: &Path, is_old: bool, tables: &[SalvagedTable]) -> anyhow::Result<Replayed> {
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), dir, Box::new(NoCompaction))?;
     if is_old {
         engine.close()?;
@@ -78,6 +79,16 @@ fn reopen(dir: &Path, is_old: bool) -> anyhow::Result<Replayed> {
     if is_node && engine.get(&CHECKPOINT)?.is_none() {
         let value = Bytes::copy_from_slice(&1_u64.to_be_bytes());
         engine.commit(vec![Write::Put { key: CHECKPOINT, value }])?;
+    }
+    // Without this mark, the node would also remove the keys that were written after a drop.
+    let may_be_lost = tables.iter().flat_map(|it| &it.lost_keys).any(|it| it.contains(&PURGED));
+    if is_node
+        && may_be_lost
+        && engine.get(&PURGED)?.is_none()
+        && let Some(revision) = latest_purge(above(dir))?
+    {
+        let value = Bytes::copy_from_slice(&revision.to_be_bytes());
+        engine.commit(vec![Write::Put { key: PURGED, value }])?;
     }
     close_as_incomplete(engine)?;
     Ok(replayed)

@@ -8,16 +8,16 @@
 //!
 //! Nothing in a round waits, and no socket can fill one.
 
+use super::recovery::dismissal;
 use super::{Driver, ROUND};
 use crate::ServeError;
 use crate::inbox::SessionId;
-use crate::peers::REMOVED;
 use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::{Waiter, detach};
 use mio::{Events, Interest, Poll, Token};
 use quorate_api::{Failure, Header, Message};
 use quorate_protocol::Input;
-use quorate_protocol::topology::ClusterState;
+use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_wire::frame::{Frame, Kind};
 use quorate_wire::{BATCH_REQUESTS, Malformed, hello};
 use rustix::event::{PollFd, PollFlags, Timespec};
@@ -90,6 +90,9 @@ impl Driver {
         if let Some(epoch) = self.identity.outdated_by() {
             self.step(Input::Stranger { epoch, is_foreign: false });
             self.node.outdated().inspect(|why| tracing::warn!("not ready: {why}"));
+        }
+        if self.identity.is_fenced() {
+            self.node.fence();
         }
         self.finish_round();
         self.publish_ready();
@@ -231,6 +234,7 @@ impl Driver {
             }
             Owner::Link(number) => {
                 if let Some((peer, topology)) = self.peers.receive_close(number, buffer) {
+                    let topology = topology.filter(|_| !self.node.has_given_up(peer));
                     topology.into_iter().for_each(|it| self.step(Input::Removed(it.into())));
                     self.step(Input::Disconnected { peer });
                 }
@@ -302,7 +306,7 @@ impl Driver {
         if members.epoch > header.epoch && self.state.removed_callers.insert(header.from) {
             tracing::warn!(peer = %header.from, "a node that has left still runs; stop it");
         }
-        Err(io::Error::other(format!("{REMOVED}{}", String::from_utf8_lossy(&members.encode()))))
+        Err(dismissal(&EpochState::new(members, self.identity.agreement())))
     }
 
     pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
@@ -334,8 +338,11 @@ impl Driver {
     }
 
     fn check_sender(&mut self, place: usize, header: Header, fingerprint: u64) -> io::Result<()> {
-        let admitted = self.peers.admit(place, &header, &self.node);
         let is_foreign = fingerprint != self.shared.fingerprint();
+        if !is_foreign && header.to == self.shared.id() {
+            self.refuse_if_lost(place, &header)?;
+        }
+        let admitted = self.peers.admit(place, &header, &self.node);
         let is_behind = header.epoch < self.node.epoch();
         let is_out = self.peers.is_out_of_touch(header.from, is_behind, self.now.mono_us);
         if admitted.is_ok() && !is_foreign && header.to == self.shared.id() && is_out {
@@ -345,7 +352,11 @@ impl Driver {
         // members may have lost their disks, and founded a second cluster.
         let is_unrelated = is_foreign && admitted.is_err();
         let is_unknown = is_foreign || self.peers.number(header.from).is_none();
-        if is_unknown && !is_unrelated && header.to == self.shared.id() {
+        if is_unknown
+            && !is_unrelated
+            && header.to == self.shared.id()
+            && !self.node.awaits_recovery()
+        {
             let was_outdated = self.node.outdated().is_some();
             self.step(Input::Stranger { epoch: header.epoch, is_foreign });
             if !was_outdated && self.node.outdated().is_some() {

@@ -123,8 +123,7 @@ impl Driver {
         self.shared.set_agreement(self.node.agreement().cloned());
         *self.shared.keyspaces.lock() = self.node.shared_settings().all_keyspaces();
         self.peers.set_fingerprint(fingerprint);
-        let addresses = self.node.cluster_state().addresses;
-        self.peers.set_members(&addresses.into_iter().map(|(id, at)| (id, at.grpc)).collect());
+        self.link_to(&self.node.cluster_state());
         self.log_warnings();
     }
 }

@@ -10,7 +10,17 @@ impl Driver {
     pub(super) fn warnings(&self) -> Vec<String> {
         let suspended = self.node.why_removal_is_suspended();
         let suspended = suspended.map(|why| format!("has suspended `remove_failed`: {why}"));
-        self.needs_id().into_iter().chain(suspended).chain(self.gives_up_writes()).collect()
+        let all = self.needs_id().into_iter().chain(suspended).chain(self.gives_up_writes());
+        all.chain(self.names_retired()).collect()
+    }
+
+    fn names_retired(&self) -> Option<String> {
+        let (file, agreement) = (self.state.file.as_ref()?, self.node.agreement()?);
+        let mut listed = Layout::of(file).shared.all_keyspaces().into_iter();
+        let name = listed.find(|it| agreement.has_retired(it))?.name;
+        Some(format!(
+            "ignores keyspace `{name}` in its file, which the cluster has altered or dropped"
+        ))
     }
 
     fn needs_id(&self) -> Option<String> {

@@ -68,7 +68,7 @@ use axum::extract::{ConnectInfo, MatchedPath, Request, State};
 use axum::http::{Method, StatusCode, Version, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{MethodRouter, get, post, put};
+use axum::routing::{MethodRouter, get, patch, post, put};
 pub use connections::{Connections, Origin};
 pub use error::Problem;
 use http_body_util::StreamBody;
@@ -108,6 +108,7 @@ impl Versioned {
 fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
     let key = get(request::get).put(request::put).delete(request::delete);
     let if_open = from_fn_with_state(Arc::clone(node), when_open);
+    let keyspace = patch(keyspaces::alter).delete(keyspaces::remove).route_layer(if_open.clone());
     Versioned(Router::new())
         .route("/kv", get(scan::page))
         .route("/kv/{key}/record", put(scan::restore))
@@ -117,6 +118,7 @@ fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
         .route("/batch", post(batch::post))
         .route("/sets/{key}", get(sets::get).post(sets::post))
         .route("/keyspaces", get(keyspaces::list).post(keyspaces::create).route_layer(if_open))
+        .route("/keyspaces/{name}", keyspace)
         .route("/status", get(status))
         .route("/ring", get(page::ring))
         .route("/faults", put(faults::put))
@@ -142,7 +144,7 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     if request.version() == Version::HTTP_2 {
         request = request.map(whole);
     }
-    let is_read = [Method::PUT, Method::POST].contains(request.method());
+    let is_read = [Method::PUT, Method::POST, Method::PATCH].contains(request.method());
     let access = node.authorize(&call, rule, &request);
     let response = match access {
         Ok(()) if rule == Some(Rule::Keys) => when_open(State(node), request, next).await,

@@ -227,6 +227,36 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: *keyspace}}}
       responses: *keyspaces
 
+  /v1/keyspaces/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    patch:
+      operationId: alterKeyspace
+      summary: Change the name or the defaults of a keyspace (admin)
+      description: An omitted field stays as it is, and null returns to the cluster's setting.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                name: {type: string}
+                r: {$ref: "#/components/schemas/Keyspace/properties/r"}
+                w: {$ref: "#/components/schemas/Keyspace/properties/w"}
+                ttl_ms: {$ref: "#/components/schemas/Keyspace/properties/ttl_ms"}
+      responses: *keyspaces
+    delete:
+      operationId: dropKeyspace
+      summary: Drop a keyspace (admin)
+      parameters:
+        - name: delete_data
+          in: query
+          description: Without this, it is refused if a key has a value.
+          schema: {type: boolean}
+      responses: *keyspaces
+
   /v1/replication:
     get:
       operationId: getReplicationFactor

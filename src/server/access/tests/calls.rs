@@ -3,6 +3,8 @@
 use super::Node;
 use crate::grpc_port::receive;
 use http_body_util::BodyExt;
+use quorate_api::factor::Factor;
+use quorate_api::order::Order;
 use quorate_api::{Header, Operation, Reply, Request};
 use quorate_security::{Connector, Credentials, Stream};
 use quorate_strategies::NodeId;
@@ -38,6 +40,8 @@ pub enum Call {
     Ping,
     Requests(Operation),
     Ask(Ask),
+    /// The order to go on without n9.
+    Recover,
     /// From n2.
     Messages,
 }
@@ -137,6 +141,14 @@ impl Node {
         outcome.unwrap_or_else(|early| early)
     }
 
+    async fn ask(&self, who: &Who, ask: &Ask, order: Option<Order>) -> Result<Outcome, Outcome> {
+        let mut hello = connector(who).hello();
+        hello.order = order.map(Box::new);
+        let frame = single(Kind::Ask, &(ask.clone(), hello));
+        let told: Told = self.link(who).await?.exchange(&frame).await?.open().unwrap().0;
+        Ok(if let Told::Refused(why) = told { of_text(&why) } else { Outcome::Served })
+    }
+
     async fn try_call(&self, who: &Who, call: &Call) -> Result<Outcome, Outcome> {
         match call {
             Call::Http(line) => self.http2(who, line).await,
@@ -152,10 +164,10 @@ impl Node {
             }
             Call::Ping => self.session(who).await.map(|_| Outcome::Served),
             Call::Requests(operation) => self.session(who).await?.request(operation).await,
-            Call::Ask(ask) => {
-                let frame = single(Kind::Ask, &(ask.clone(), connector(who).hello()));
-                let told: Told = self.link(who).await?.exchange(&frame).await?.open().unwrap().0;
-                Ok(if let Told::Refused(why) = told { of_text(&why) } else { Outcome::Served })
+            Call::Ask(ask) => self.ask(who, ask, None).await,
+            Call::Recover => {
+                let order = Order::Recover { lost: [NodeId(9)].into(), factor: Factor::Total(1) };
+                self.ask(who, &Ask::Status, Some(order)).await
             }
             Call::Messages => {
                 // A link that passes access control is then told that this node is not n9.

@@ -55,6 +55,8 @@ const HTTP: &[(&str, Need)] = &[
     ("POST /v1/admin/compact", Admin),
     ("GET /v1/keyspaces", AnyUser),
     ("POST /v1/keyspaces", Admin),
+    ("PATCH /v1/keyspaces/{name}", Admin),
+    ("DELETE /v1/keyspaces/{name}", Admin),
     ("GET /v1/replication", AnyUser),
     ("PUT /v1/replication", Admin),
     // These only explain that a key must not be empty.
@@ -76,6 +78,8 @@ const RPCS: &[(&str, &[u8], Need)] = &[
     ("/quorate.v1.Scans/Scan", b"", Admin),
     ("/quorate.v1.Keyspaces/ListKeyspaces", b"", AnyUser),
     ("/quorate.v1.Keyspaces/CreateKeyspace", b"", Admin),
+    ("/quorate.v1.KeyspaceChanges/AlterKeyspace", b"", Admin),
+    ("/quorate.v1.KeyspaceChanges/DropKeyspace", b"", Admin),
     ("/quorate.v1.Replication/GetFactor", b"", AnyUser),
     ("/quorate.v1.Replication/SetFactor", b"", Admin),
     ("/quorate.v1.Compaction/Compact", b"", Admin),
@@ -128,6 +132,7 @@ fn rows() -> Vec<(String, Call, Need)> {
     let mut rows = vec![
         ("Kind::Ping".to_string(), Call::Ping, AnyUser),
         ("Kind::Ask".to_string(), Call::Ask(Ask::Status), AnyUser),
+        ("Kind::Ask".to_string(), Call::Recover, Admin),
         ("Kind::Messages".to_string(), Call::Messages, CertificateOfN2),
     ];
     for (line, need) in HTTP {
@@ -135,7 +140,11 @@ fn rows() -> Vec<(String, Call, Need)> {
         let aliases = aliases.into_iter().flat_map(|it| [it.replace("GET ", "HEAD "), it]);
         for line in BTreeSet::from_iter(aliases) {
             let name = Vec::from_iter(line.split([' ', '?']).take(2)).join(" ");
-            rows.push((name, Call::Http(line.replace("{key}", "app-key")), *need));
+            rows.push((
+                name,
+                Call::Http(line.replace("{name}", "none").replace("{key}", "app-key")),
+                *need,
+            ));
         }
     }
     let rpc = |path, body, need| (format!("RPC {path}"), Call::Rpc(path, body), need);

@@ -1,0 +1,203 @@
+//! What a recovery would do, and which acknowledged writes it may lose.
+
+use super::names;
+use crate::cli::guarantees::Basis;
+use crate::cli::text::TextTable;
+use quorate_api::Level;
+use quorate_api::factor::Factor;
+use quorate_api::guarantees::{self, Guarantees};
+use quorate_api::keyspace::Keyspace;
+use quorate_api::recovery::{remaining_factor, share_at_risk};
+use quorate_client::{Client, Description, Descriptions};
+use quorate_strategies::{Choice, Member, NodeId, Partitioning, Topology};
+use quorate_wire::MemberStatus;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+pub struct Assessment {
+    /// Those of the named nodes that no recovery has given up yet.
+    pub lost: BTreeSet<NodeId>,
+    survivors: Vec<NodeId>,
+    before: Factor,
+    pub factor: Factor,
+    pub keyspaces: Vec<Keyspace>,
+    /// Shares of all keys: those without a copy, and those that may lose a `quorum` write.
+    without_copy: f64,
+    without_quorum: f64,
+    risks: Vec<Risk>,
+    pub warnings: Vec<String>,
+}
+
+/// The share of a keyspace's keys that may lose a write at its default levels.
+struct Risk {
+    keyspace: Option<String>,
+    levels: String,
+    share: f64,
+}
+
+fn member(status: &MemberStatus) -> Member {
+    let (weight, rack) = (status.weight, status.rack.clone());
+    Member { id: NodeId(status.id), weight, rack, data_center: status.data_center.clone() }
+}
+
+/// Rounds up, so that only nothing is 0.
+fn percent(share: f64) -> String {
+    format!("{} %", (share * 1e3).ceil() / 10.0)
+}
+
+/// The named nodes that the cluster has yet to give up.
+///
+/// # Errors
+/// Unless exactly those are missing.
+fn still_to_lose(
+    all: &Descriptions,
+    view: &Description,
+    named: &BTreeSet<NodeId>,
+) -> Result<BTreeSet<NodeId>, String> {
+    let given_up =
+        BTreeSet::from_iter(view.hello.recoveries().iter().flat_map(|it| it.lost.clone()));
+    let members =
+        &BTreeSet::from_iter(view.status.members.iter().map(|it| NodeId(it.id))) - &given_up;
+    let answering = BTreeSet::from_iter(all.nodes.iter().filter(|it| it.1.is_ok()).map(|it| it.0));
+    let lost = named - &given_up;
+    let silent = &(&members - &answering) - &lost;
+    if let Some(id) = lost.difference(&members).next() {
+        Err(format!("{id} is not a member; members: {}", names(&members, ", ")))
+    } else if let Some(id) = lost.intersection(&answering).next() {
+        Err(format!(
+            "{id} answers, so it is not lost; stop it first, or see `quorate cluster leave`"
+        ))
+    } else if !silent.is_empty() {
+        Err(format!(
+            "every survivor must take part, but no answer comes from {}. Start what can be \
+             started, or give up all with `--lost {}`",
+            names(&silent, ", "),
+            names(&(named | &silent), ",")
+        ))
+    } else {
+        Ok(lost)
+    }
+}
+
+impl Assessment {
+    pub async fn of(
+        client: &Client,
+        named: &BTreeSet<NodeId>,
+        wanted: Option<&Factor>,
+    ) -> Result<Assessment, String> {
+        let all = client.describe_all().await;
+        let answers = || all.nodes.iter().filter_map(|(id, it)| Some((*id, it.as_ref().ok()?)));
+        let view = answers().max_by_key(|(id, it)| (!named.contains(id), it.position()));
+        let (_, view) = view.ok_or("no member answers")?;
+        let lost = still_to_lose(&all, view, named)?;
+        let earlier = view.hello.recoveries().iter().flat_map(|it| &it.lost);
+        let gone = BTreeSet::from_iter(earlier.chain(&lost).copied());
+        let members = view.status.members.iter().map(member);
+        let survivors = Vec::from_iter(members.filter(|it| !gone.contains(&it.id)));
+        let before = view.hello.factor().unwrap_or(Factor::Total(view.status.replicas as usize));
+        let next = view.hello.agreement.as_ref().and_then(|it| it.next_factor.clone());
+        let factor = match wanted {
+            _ if lost.is_empty() => Some(next.unwrap_or_else(|| before.clone())),
+            Some(wanted) => Some(wanted.clone()),
+            None => remaining_factor(&before, &survivors),
+        };
+        let factor = factor.ok_or("no data centre with replicas is left; name `n=FACTOR`")?;
+        factor.check(&survivors).map_err(|why| format!("without the lost nodes, {why}"))?;
+        let is_empty = |it: &Description| it.hello.node.as_ref().is_some_and(|it| it.is_rebuilding);
+        let empty = BTreeSet::from_iter(answers().filter(|it| is_empty(it.1)).map(|it| it.0));
+        let mut plan = Assessment {
+            survivors: survivors.iter().map(|it| it.id).collect(),
+            keyspaces: view
+                .hello
+                .agreement
+                .iter()
+                .flat_map(|it| it.settings.all_keyspaces())
+                .collect(),
+            lost,
+            before,
+            factor,
+            without_copy: 0.0,
+            without_quorum: 0.0,
+            risks: Vec::new(),
+            warnings: Vec::new(),
+        };
+        plan.weigh(view, &(&gone | &empty), Basis::of(client).await)?;
+        Ok(plan)
+    }
+
+    /// `without_data`: the lost nodes, and survivors that have lost their disks.
+    fn weigh(
+        &mut self,
+        view: &Description,
+        without_data: &BTreeSet<NodeId>,
+        basis: Option<Basis>,
+    ) -> Result<(), String> {
+        let status = &view.status;
+        let chosen = serde_json::from_str::<Choice<Partitioning>>(&status.partitioning);
+        let chosen =
+            chosen.map_err(|_| format!("this program does not know {}", status.partitioning))?;
+        let owners = status.members.iter().filter(|it| it.change != "joining").map(member);
+        let topology = Topology::new(status.epoch, owners.collect());
+        let placement = self.before.place(&*chosen.build(), &topology);
+        let share = |level| share_at_risk(&placement, &topology.members, without_data, level);
+        (self.without_copy, self.without_quorum) = (share(Level::All), share(Level::Quorum));
+        let Some(basis) = basis else { return Ok(()) };
+        let (before, after) =
+            (basis.guarantees(), basis.recovered(&self.lost, &self.factor).guarantees());
+        for it in &before {
+            let is_sloppy = basis.is_sloppy() && it.reads != guarantees::Reads::Linearizable;
+            let levels = Vec::from_iter(it.write_levels().iter().map(Level::to_string)).join(", ");
+            let share = it.write_levels().iter().map(|level| share(*level)).fold(0.0, f64::max);
+            self.risks.push(Risk {
+                keyspace: it.keyspace.clone(),
+                levels: if is_sloppy { format!("sloppy {levels}") } else { levels },
+                // Lost nodes may have stood in for any owners.
+                share: if is_sloppy { 1.0 } else { share },
+            });
+        }
+        self.warnings = guarantees::weakened(&before, &after);
+        let unusable = after.iter().filter_map(Guarantees::why_unusable);
+        self.warnings.extend(unusable.map(|why| format!("requests will fail in {why}")));
+        Ok(())
+    }
+
+    /// The keyspaces in which even a `quorum` write may be lost.
+    pub fn rolled_back(&self) -> Vec<Keyspace> {
+        if self.without_quorum > 0.0 { self.keyspaces.clone() } else { Vec::new() }
+    }
+
+    pub fn as_text(&self) -> String {
+        let mut table =
+            TextTable::plain(&["keyspace", "writes at", "keys that may lose writes"], &[]);
+        for Risk { keyspace, levels, share } in &self.risks {
+            let name = keyspace.as_deref().unwrap_or("(default)").to_string();
+            table.row(vec![name, levels.clone(), percent(*share)]);
+        }
+        table.row(vec!["(any)".into(), "strict quorum".into(), percent(self.without_quorum)]);
+        let n = match self.before == self.factor {
+            true => format!("stays {}", self.factor),
+            false => format!("{} becomes {}", self.before, self.factor),
+        };
+        format!(
+            "lost: {}\nsurvivors: {}\nn: {n}\nkeys without any copy: {}\n\n{}\n",
+            names(&self.lost, ", "),
+            names(&self.survivors, ", "),
+            percent(self.without_copy),
+            table.render(usize::MAX)
+        )
+    }
+
+    pub fn as_json(&self) -> Value {
+        let risk =
+            |it: &Risk| json!({ "keyspace": it.keyspace, "w": it.levels, "share": it.share });
+        json!({
+            "lost": Vec::from_iter(self.lost.iter().map(NodeId::to_string)),
+            "survivors": Vec::from_iter(self.survivors.iter().map(NodeId::to_string)),
+            "n": self.factor,
+            "share_without_copy": self.without_copy,
+            "share_without_quorum": self.without_quorum,
+            "at_risk": Vec::from_iter(self.risks.iter().map(risk)),
+            "warnings": self.warnings,
+        })
+    }
+}
