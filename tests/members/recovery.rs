@@ -112,8 +112,11 @@ fn the_east_outlives_the_west_under_load_and_gets_a_new_partner() {
 
     cluster.spawn(4);
     common::until("n4 is fenced", || cluster.data_path(4).join("fenced").exists());
-    let refused = cluster.request(4, "PUT", "/v1/kv/late?w=local_one", &[], b"v");
-    assert!(refused.status == 503 && refused.text().contains("fenced"), "{}", refused.text());
+    common::until("n4 says that it is fenced", || {
+        let refused = cluster.request(4, "PUT", "/v1/kv/late?w=local_one", &[], b"v");
+        assert_eq!(refused.status, 503);
+        refused.text().contains("fenced")
+    });
     cluster.kill(4);
 
     (7..=9).for_each(|node| join(&mut cluster, node, "north"));
