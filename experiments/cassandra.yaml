@@ -7,7 +7,7 @@
 # Expected: quorate has several times the throughput, with less CPU time per operation and a lower
 # p99. Compare CPU time at the fixed rate, too, which both stores sustain.
 #
-# Duration: about 35 minutes, much of it warm-up. `--only engine.lsm.sync=always` halves that.
+# Duration: up to 40 minutes, much of it warm-up. `--only engine.lsm.sync=always` halves that.
 # Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
 name: cassandra
 question: How do quorate and Cassandra compare with three replicas?

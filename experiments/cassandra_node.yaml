@@ -5,7 +5,7 @@
 # Expected: quorate has several times the throughput, with less CPU time per operation and a lower
 # p99. Compare CPU time at the fixed rate, too, which both stores sustain.
 #
-# Duration: about 25 minutes, much of it warm-up. `--only engine.lsm.sync=always` halves that.
+# Duration: up to 30 minutes, much of it warm-up. `--only engine.lsm.sync=always` halves that.
 # Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
 name: cassandra_node
 question: How do one quorate node and one Cassandra node compare?
