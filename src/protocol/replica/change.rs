@@ -72,7 +72,9 @@ pub(super) fn make_change(
         }
         Job::Collect { hash } => return tombstones::collect(ctx, latch, saves, key, hash),
     };
-    let record = match made.and_then(|record| bounded(ctx, record, 1)) {
+    // The limit is for users' data. An epoch must be decided whatever it is.
+    let is_system = matches!(protocol, KeyProtocol::Paxos { is_system: true });
+    let record = match made.and_then(|it| if is_system { Ok(it) } else { bounded(ctx, it, 1) }) {
         // Answers with an unchanged record share its memory.
         Ok(record) => held.filter(|held| **held == record).cloned().unwrap_or(record),
         Err(reason) => {

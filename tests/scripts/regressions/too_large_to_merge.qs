@@ -1,5 +1,5 @@
 # Four shares of a record do not fit in one. A node that joined skipped the key, and it could not be deleted.
-cluster nodes=4 members=3 n=3 conflict=vector_clock record_bytes=1000 repair=merkle repair.interval_ms=500
+cluster nodes=4 members=3 n=3 conflict=vector_clock record_bytes=900 repair=merkle repair.interval_ms=500
 tick 2s
 partition n1 | n2 | n3
 put n2 k bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb level=one

@@ -17,7 +17,7 @@ const QUIET_US: u64 = 2_200_000;
 
 impl Generator {
     pub fn add_bad_days(&mut self, setup: &mut Setup, keyspaces: &[Keyspace], members: u16) {
-        // The record of an epoch must fit.
+        // Streaming waits at a key whose copies are too large to merge.
         let changes_members =
             setup.get("record_bytes").is_none() && self.allowed.contains(&Fault::Members);
         let may_recover = changes_members && self.resizes && self.allowed.contains(&Fault::Crash);

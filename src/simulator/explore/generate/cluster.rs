@@ -121,8 +121,8 @@ impl Generator {
         if conflict == "vector_clock" {
             set("conflict.prune_above", "0");
             if self.chance(25) && !self.faults.contains(&Fault::Members) {
-                // Short values are then as large as the largest ones of a real cluster. The record
-                // of an epoch would be too large.
+                // Short values are then as large as the largest ones of a real cluster. Streaming
+                // would wait at a key whose copies are too large to merge.
                 set("record_bytes", &(n * 400).to_string());
             }
         }

@@ -38,9 +38,7 @@ fn conflict_of(kind: Kind) -> Option<Choice<Conflict>> {
 impl Generator {
     /// Returns the keyspaces that the scenario may have.
     pub fn add_keyspaces(&mut self, setup: &mut Setup) -> Vec<Keyspace> {
-        // The record of an epoch must fit.
-        let has_room = setup.get("record_bytes").is_none();
-        let count = if has_room { self.pick(&[0, 0, 0, 0, 1, 1, 2, 3]) } else { 0 };
+        let count = self.pick(&[0, 0, 0, 0, 1, 1, 2, 3]);
         PREFIXES[..count].iter().map(|prefix| self.add_keyspace(setup, prefix)).collect()
     }
 
