@@ -203,11 +203,10 @@ impl Checker {
             let has = |id, place: &[u8]| {
                 world.disk(id).is_ok_and(|it| it.get(place).ok().flatten().is_some_and(counts))
             };
-            // A corrupt disk may have lost the tombstone after its search.
+            // A corrupt disk may have lost a tombstone or a removal after its search.
             let is_sound = |id: &NodeId| self.data_loss.of(&[*id], world.now_us()).unnoticed == 0;
-            let members = world.ids().filter(|id| !world.has_removed(*id));
-            let (place, mut members) =
-                (world.storage_key(key), members.filter(|id| !is_purged || is_sound(id)));
+            let mut members = world.ids().filter(|id| !world.has_removed(*id) && is_sound(id));
+            let place = world.storage_key(key);
             if let Some(id) =
                 members.find(|id| has(*id, &place) || has(*id, &storage::copy_key(&place)))
             {
