@@ -14,6 +14,7 @@
 
 #[path = "engine/memtable.rs"]
 mod memtable;
+mod shared;
 #[path = "engine/table.rs"]
 mod table;
 #[path = "engine/wal.rs"]
@@ -196,14 +197,14 @@ fn recovery(criterion: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, puts, reads, mixed, recovery);
-criterion_group!(
-    parts_alone,
-    wal::wal,
-    wal::replay,
-    memtable::memtable,
-    table::block,
-    table::bloom,
-    table::merge
-);
+criterion_group! {
+    name = benches;
+    config = shared::brief();
+    targets = puts, reads, mixed, recovery
+}
+criterion_group! {
+    name = parts_alone;
+    config = shared::brief();
+    targets = wal::wal, wal::replay, memtable::memtable, table::block, table::bloom, table::merge
+}
 criterion_main!(benches, parts_alone);

@@ -1,6 +1,8 @@
 //! The protocol with nothing else to do: three nodes, messages handed over in memory, disks that
 //! are maps. What remains is the price of a step.
 
+mod shared;
+
 use bytes::Bytes;
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use quorate_api::{Operation, Reply, Request};
@@ -175,5 +177,9 @@ fn quorum(criterion: &mut Criterion) {
     assert!(cluster.replies > 0);
 }
 
-criterion_group!(benches, quorum);
+criterion_group! {
+    name = benches;
+    config = shared::brief();
+    targets = quorum
+}
 criterion_main!(benches);

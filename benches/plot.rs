@@ -1,5 +1,7 @@
 //! `quorate plot` from a saved run, and from one with ten times the trials.
 
+mod shared;
+
 use criterion::{
     BenchmarkId, Criterion, SamplingMode, Throughput, criterion_group, criterion_main,
 };
@@ -48,5 +50,9 @@ fn plot(criterion: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, plot);
+criterion_group! {
+    name = benches;
+    config = shared::brief();
+    targets = plot
+}
 criterion_main!(benches);

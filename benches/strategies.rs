@@ -1,5 +1,7 @@
 //! Every strategy through its registry: a new row is measured the moment that it exists.
 
+mod shared;
+
 use bytes::Bytes;
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
 use quorate_strategies::compaction::{TableMeta, View};
@@ -113,5 +115,9 @@ fn detection(criterion: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, partitioning, conflict, compaction, detection);
+criterion_group! {
+    name = benches;
+    config = shared::brief();
+    targets = partitioning, conflict, compaction, detection
+}
 criterion_main!(benches);
