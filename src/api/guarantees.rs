@@ -67,6 +67,9 @@ pub struct Guarantees {
     r: Vec<Level>,
     #[serde(skip)]
     w: Vec<Level>,
+    /// The first default that needs more replicas than there are, and its field.
+    #[serde(skip)]
+    excessive: Option<(&'static str, Level)>,
     #[serde(skip)]
     counts_stand_ins: bool,
     #[serde(skip)]
@@ -114,6 +117,10 @@ impl Guarantees {
         };
         let r = levels(of.and_then(|it| it.r), |it| it.r);
         let w = levels(of.and_then(|it| it.w), |it| it.w);
+        let n = spread.needed(Level::All);
+        let excessive = (r.iter().map(|it| ("r", *it)).chain(w.iter().map(|it| ("w", *it))))
+            .find(|(_, level)| !(1..=n).contains(&level.needed(n)));
+        let [r, w] = [r, w].map(|all| Vec::from_iter(all.into_iter().map(|it| it.within(n))));
         let meet = |all: &[Level], holds: fn(&Spread, Level, Level) -> bool| {
             !is_sloppy && all.iter().all(|it| w.iter().all(|w| holds(&spread, *it, *w)))
         };
@@ -138,6 +145,7 @@ impl Guarantees {
             counts_stand_ins: is_sloppy && !is_paxos,
             r,
             w,
+            excessive,
             spread,
         }
     }
@@ -171,11 +179,9 @@ impl Guarantees {
             || !self.counts_stand_ins && self.w.iter().all(|w| self.spread.is_fresh(level, *w))
     }
 
-    /// Why requests would always fail.
+    /// Why a default level does not suit the replication factor. It then acts as `all`.
     pub fn why_unusable(&self) -> Option<String> {
-        let n = self.spread.needed(Level::All);
-        let mut all = self.r.iter().map(|it| ("r", it)).chain(self.w.iter().map(|it| ("w", it)));
-        let (field, level) = all.find(|(_, level)| !(1..=n).contains(&level.needed(n)))?;
+        let (n, (field, level)) = (self.spread.needed(Level::All), self.excessive?);
         Some(format!(
             "{}: `{field}` is {level}; allowed: a level that needs 1 to {n} replicas, since `n` is \
              {n}",
@@ -278,6 +284,16 @@ mod tests {
             assert_eq!(facts(&cluster("3", &[(One, One)], &with(Some(r), Some(w)))[1]), expected);
             assert_eq!(facts(&cluster("3", &[(r, One)], &with(None, Some(w)))[1]), expected);
         }
+    }
+
+    #[test]
+    fn a_level_above_the_factor_counts_as_all() {
+        let found = &cluster("1", &[(Two, Exactly(3))], &[])[0];
+        assert_eq!(
+            (found.reads, found.copies, found.write_levels()),
+            (Reads::Fresh, 1, &[All][..])
+        );
+        assert!(found.why_unusable().unwrap().contains("`r` is 2;"));
     }
 
     #[test]

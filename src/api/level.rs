@@ -39,6 +39,12 @@ impl Level {
         }
     }
 
+    /// What a default level stands for with `n` replicas: `all`, if it needs more. A recovery can
+    /// leave fewer replicas than a node file or a keyspace counts on.
+    pub fn within(self, n: usize) -> Level {
+        if self.needed(n) > n { Level::All } else { self }
+    }
+
     /// Whether only replicas in the coordinator's data centre count.
     pub fn is_local(self) -> bool {
         matches!(self, Level::LocalOne | Level::LocalQuorum)

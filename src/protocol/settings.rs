@@ -1,5 +1,6 @@
 //! The settings of a node, and their checks.
 
+use quorate_api::Level;
 use quorate_api::cluster::{Agreement, SharedSettings};
 use quorate_config::{ClusterExtras, Limits, NodeConfig, Replication, Timing};
 use quorate_schema::{Extended, OutOfRange, check};
@@ -92,6 +93,22 @@ impl Settings {
         self.replication.sloppy && self.topology.members.len() > self.replication.n
     }
 
+    /// What a default level stands for, with the present factor and the next one.
+    pub(crate) fn usable(&self, default: Level) -> Level {
+        let Replication { n, next_factor, .. } = &self.replication;
+        default.within(next_factor.as_ref().map_or(*n, |next| next.total().min(*n)))
+    }
+
+    /// The level of reads that name none, outside keyspaces that do.
+    pub(crate) fn read_level(&self) -> Level {
+        self.usable(self.replication.r)
+    }
+
+    /// The same for writes.
+    pub(crate) fn write_level(&self) -> Level {
+        self.usable(self.replication.w)
+    }
+
     /// Whether a node is no member after the change that is going on.
     pub(crate) fn is_leaving(&self, id: NodeId) -> bool {
         self.next.as_ref().is_some_and(|next| next.members.iter().all(|it| it.id != id))
@@ -153,7 +170,12 @@ impl Settings {
         }
         let block = |name: &'static str| move |refused: OutOfRange| refused.within(name);
         check(&self.replication).map_err(block("replication"))?;
-        self.replication.check(members.len()).map_err(block("replication"))?;
+        let mut replication = self.replication.clone();
+        // From then on the cluster sets the factor, and the file has not chosen it.
+        if self.topology.epoch > 1 {
+            (replication.r, replication.w) = (self.read_level(), self.write_level());
+        }
+        replication.check(members.len()).map_err(block("replication"))?;
         check(&self.timing).map_err(block("timing"))?;
         Ok(check(&self.limits).map_err(block("limits"))?)
     }

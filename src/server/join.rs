@@ -514,11 +514,17 @@ fn check_applicant(
     let file = &theirs.layout.shared;
     let conflict = match (&own.agreement, &theirs.hello.node) {
         (Some(agreed), Some(info)) => file.mismatch(&agreed.settings).or_else(|| {
-            let (keyspaces, defaults) = (agreed.settings.all_keyspaces(), [info.defaults]);
+            let keyspaces = agreed.settings.all_keyspaces();
             let (conflict, factor) =
                 (&node.config.cluster.strategies.conflict, agreed.settings.factor());
-            let all = guarantees::of(&keyspaces, conflict, &factor, &members.members, &defaults);
-            all.iter().find_map(Guarantees::why_unusable)
+            let why_unusable = |defaults| {
+                let all =
+                    guarantees::of(&keyspaces, conflict, &factor, &members.members, &[defaults]);
+                all.iter().find_map(Guarantees::why_unusable)
+            };
+            // A recovery can leave the members with such levels, until new nodes have joined.
+            let is_shared = why_unusable(node.config.cluster.replication.defaults()).is_some();
+            why_unusable(info.defaults).filter(|_| !is_shared)
         }),
         // A node of an earlier release checks its file like this at each start.
         (Some(agreed), None) => file.conflicts_with(&agreed.settings, agreed.revision > 1),

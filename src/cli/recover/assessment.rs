@@ -5,7 +5,7 @@ use crate::cli::guarantees::Basis;
 use crate::cli::text::TextTable;
 use quorate_api::Level;
 use quorate_api::factor::Factor;
-use quorate_api::guarantees::{self, Guarantees};
+use quorate_api::guarantees;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::recovery::{remaining_factor, share_at_risk};
 use quorate_client::{Client, Description, Descriptions};
@@ -122,6 +122,12 @@ impl Assessment {
             warnings: Vec::new(),
         };
         plan.weigh(view, &(&gone | &empty), Basis::of(client).await)?;
+        plan.warnings.extend(empty.iter().map(|id| {
+            format!(
+                "{id} has not caught up since its disk was replaced, restored or salvaged. What \
+                 it has is kept, but not counted here, so the shares are upper bounds"
+            )
+        }));
         Ok(plan)
     }
 
@@ -156,8 +162,6 @@ impl Assessment {
             });
         }
         self.warnings = guarantees::weakened(&before, &after);
-        let unusable = after.iter().filter_map(Guarantees::why_unusable);
-        self.warnings.extend(unusable.map(|why| format!("requests will fail in {why}")));
         Ok(())
     }
 
@@ -173,16 +177,17 @@ impl Assessment {
             let name = keyspace.as_deref().unwrap_or("(default)").to_string();
             table.row(vec![name, levels.clone(), percent(*share)]);
         }
-        table.row(vec!["(any)".into(), "strict quorum".into(), percent(self.without_quorum)]);
         let n = match self.before == self.factor {
             true => format!("stays {}", self.factor),
             false => format!("{} becomes {}", self.before, self.factor),
         };
         format!(
-            "lost: {}\nsurvivors: {}\nn: {n}\nkeys without any copy: {}\n\n{}\n",
+            "lost: {}\nsurvivors: {}\nn: {n}\nkeys without any copy: {}\n\
+             keys that may lose a `quorum` write: {}\n\n{}\n",
             names(&self.lost, ", "),
             names(&self.survivors, ", "),
             percent(self.without_copy),
+            percent(self.without_quorum),
             table.render(usize::MAX)
         )
     }

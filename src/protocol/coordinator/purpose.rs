@@ -67,7 +67,7 @@ impl Purpose {
         client: &ClientRequest,
         owners: &Owners,
     ) -> Result<Quorum, Failure> {
-        let replication = &ctx.settings.replication;
+        let settings = ctx.settings;
         let at = |default| Quorum::new(client.level.unwrap_or(default), owners);
         Ok(match self {
             Purpose::Reply
@@ -80,14 +80,14 @@ impl Purpose {
                     "this node does not own the key; allowed at level own: {owners}"
                 )));
             }
-            Purpose::Reply | Purpose::Scan { .. } => at(replication.r)?,
+            Purpose::Reply | Purpose::Scan { .. } => at(settings.read_level())?,
             // Owners that a later read asks must also take part. Otherwise it could find a version
             // that the delete has missed.
             Purpose::Delete => {
-                let write = at(replication.w)?;
-                let is_local = client.level.unwrap_or(replication.w).is_local();
+                let write = at(settings.write_level())?;
+                let is_local = client.level.unwrap_or(settings.write_level()).is_local();
                 let r = ctx.keyspaces.of(&client.key).and_then(|it| it.r);
-                let read = match r.unwrap_or(replication.r) {
+                let read = match settings.usable(r.unwrap_or(settings.replication.r)) {
                     level if !is_local || owners.sites.is_none() => level,
                     Level::One | Level::LocalOne => Level::LocalOne,
                     _ => Level::LocalQuorum,

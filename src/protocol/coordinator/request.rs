@@ -110,7 +110,7 @@ pub fn no_set() -> Failure {
 pub fn apply_defaults(ctx: &StepContext, request: &mut Request) {
     let Some(keyspace) = ctx.keyspaces.of(request.operation.subject(&request.key)) else { return };
     let level = if request.operation.is_read() { keyspace.r } else { keyspace.w };
-    request.level = request.level.or(level);
+    request.level = request.level.or(level.map(|it| ctx.settings.usable(it)));
     if let Operation::Put { ttl_ms, .. } = &mut request.operation {
         *ttl_ms = ttl_ms.or(keyspace.ttl_ms);
     }

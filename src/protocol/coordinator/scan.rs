@@ -99,7 +99,7 @@ impl Scan {
         client: ClientRequest,
         query: scan::Scan,
     ) -> Result<Scan, Failure> {
-        let level = client.level.unwrap_or(ctx.settings.replication.r);
+        let level = client.level.unwrap_or(ctx.settings.read_level());
         if level == Level::Own {
             let why = "a scan has no level own; allowed: one, quorum, all or a number";
             return Err(Failure::Invalid(why.to_string()));

@@ -116,7 +116,7 @@ enum State {
 
 /// Who must store the write. Nodes that only keep it for owners count if the client allows it.
 fn quorum(ctx: &StepContext, client: &ClientRequest, owners: &Owners) -> Result<Quorum, Failure> {
-    let quorum = Quorum::new(client.level.unwrap_or(ctx.settings.replication.w), owners)?;
+    let quorum = Quorum::new(client.level.unwrap_or(ctx.settings.write_level()), owners)?;
     Ok(if client.sloppy { quorum } else { quorum.without(owners.stand_ins()) })
 }
 
@@ -137,7 +137,7 @@ impl Write {
         }
         let timing = &ctx.settings.timing;
         let timeout_ms = client.timeout_ms.unwrap_or(timing.write_timeout_ms);
-        let level = (client.level.unwrap_or(ctx.settings.replication.w), quorum.progress(alive).1);
+        let level = (client.level.unwrap_or(ctx.settings.write_level()), quorum.progress(alive).1);
         let admitted = admission.admit(ctx, &change, context.as_deref(), level);
         Ok(Write {
             admitted: admitted?,

@@ -45,7 +45,9 @@ impl Epochs {
         let members = &view.settings.topology.members;
         factor.check(members).map_err(|it| Failure::Invalid(it.to_string()))?;
         let after = view.keyspaces.guarantees_with(view.settings, &factor);
-        if let Some(why) = after.iter().find_map(Guarantees::why_unusable) {
+        // After a recovery, the factor may have to grow in steps.
+        let shrinks = factor.total() < view.settings.replication.n;
+        if let Some(why) = after.iter().find_map(Guarantees::why_unusable).filter(|_| shrinks) {
             return Err(Failure::Invalid(why));
         }
         let is_repeated = view.settings.replication.next_factor.as_ref() == Some(&factor);

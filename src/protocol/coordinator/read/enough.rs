@@ -126,7 +126,7 @@ impl Read {
         let is_willing = self.owners.position(to).is_none_or(|it| willing.contains(it));
         let replication = &ctx.settings.replication;
         let others = self.owners.as_slice().iter().filter(|it| **it != to).count();
-        let needed = (others + 1).saturating_sub(replication.needed(replication.w));
+        let needed = (others + 1).saturating_sub(replication.needed(ctx.settings.write_level()));
         let has_all = handoff(&self.owners, to, needed).1.is_met(self.answered);
         (self.state == State::Finished || is_willing) && (self.answered != self.asked || !has_all)
     }
