@@ -14,6 +14,8 @@ use std::collections::BTreeSet;
 pub struct Basis {
     pub keyspaces: Vec<Keyspace>,
     pub factor: Factor,
+    /// Earlier definitions of these keyspaces, under which values may have been written.
+    pub earlier: Vec<Keyspace>,
     conflict: Choice<Conflict>,
     members: Vec<Member>,
     silent: Vec<NodeId>,
@@ -33,9 +35,18 @@ impl Basis {
             .iter()
             .map(|it| Member { data_center: it.data_center.clone(), ..Member::new(NodeId(it.id)) });
         let defaults = answers().map(|it| it.hello.node.as_ref().map(|node| node.defaults));
+        let agreement = all.require(CLUSTER_STATE).ok()?;
+        let earlier = agreement.retired.iter().filter_map(|old| {
+            let is_same = |it: &&Keyspace| {
+                (&it.prefix, it.linearizable, &it.conflict)
+                    == (&old.prefix, old.linearizable, &old.conflict)
+            };
+            Some(written_as(keyspaces.iter().find(is_same)?, old))
+        });
         Some(Basis {
+            earlier: earlier.collect(),
             keyspaces,
-            factor: all.require(CLUSTER_STATE).ok()?.settings.factor(),
+            factor: agreement.settings.factor(),
             // A strategy that this program lacks may depend on clocks, like the default.
             conflict: serde_json::from_str(&view.conflict).unwrap_or_default(),
             members: members.collect(),
@@ -55,6 +66,13 @@ impl Basis {
         Basis { members, factor: factor.clone(), ..self.clone() }
     }
 
+    /// What a keyspace would guarantee in this cluster.
+    pub fn guarantees_of(&self, keyspace: &Keyspace) -> Vec<Guarantees> {
+        let mut all = Basis { keyspaces: vec![keyspace.clone()], ..self.clone() }.guarantees();
+        all.retain(|it| it.keyspace.is_some());
+        all
+    }
+
     pub fn guarantees(&self) -> Vec<Guarantees> {
         let mut all = guarantees::of(
             &self.keyspaces,
@@ -67,6 +85,13 @@ impl Basis {
         all.retain(|it| has_default || it.keyspace.is_some());
         all
     }
+}
+
+/// A keyspace with the write level of an earlier definition.
+pub fn written_as(keyspace: &Keyspace, earlier: &Keyspace) -> Keyspace {
+    let mut keyspace = keyspace.clone();
+    keyspace.w = earlier.w;
+    keyspace
 }
 
 /// What a change would weaken.

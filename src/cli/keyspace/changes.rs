@@ -4,7 +4,6 @@ use super::{refused, table};
 use crate::cli::access::ClusterArgs;
 use crate::cli::guarantees::{self, Basis};
 use crate::cli::print_result;
-use quorate_api::cluster::CLUSTER_STATE;
 use quorate_api::guarantees::{Reads, weakened};
 use quorate_api::keyspace::{Alteration, Keyspace};
 use quorate_api::order::Order;
@@ -96,18 +95,13 @@ pub fn alter(Alter { name, rename, r, w, ttl_ms, access }: Alter) -> anyhow::Res
 async fn consequences(client: &Client, name: &str, change: &Alteration) -> Option<Vec<String>> {
     let basis = Basis::of(client).await?;
     let old = basis.keyspaces.iter().find(|it| it.name == name)?;
-    let with = |keyspace: Keyspace| {
-        let mut alone = basis.clone();
-        alone.keyspaces = vec![keyspace];
-        alone.guarantees()
-    };
-    let is_fresh = |it: Keyspace| with(it).last().is_some_and(|it| it.reads > Reads::Eventual);
+    let is_fresh =
+        |it: &Keyspace| basis.guarantees_of(it).iter().all(|it| it.reads > Reads::Eventual);
     let new = change.applied_to(old);
-    let mut said = weakened(&with(old.clone()), &with(new.clone()));
-    let mut earlier = client.require(CLUSTER_STATE).await.ok()?.retired;
-    earlier.retain(|it| it.prefix == old.prefix && it.linearizable == old.linearizable);
-    earlier.iter_mut().for_each(|it| it.r = new.r);
-    if new.r != old.r && is_fresh(new) && !earlier.into_iter().all(is_fresh) {
+    let mut said = weakened(&basis.guarantees_of(old), &basis.guarantees_of(&new));
+    let mut earlier = basis.earlier.iter().filter(|it| it.prefix == old.prefix).chain([old]);
+    let misses = |earlier: &Keyspace| !is_fresh(&guarantees::written_as(&new, earlier));
+    if (new.r, new.w) != (old.r, old.w) && is_fresh(&new) && earlier.any(misses) {
         let why = "reads can miss writes at the earlier `w`, unless `quorate cluster repair` has \
                    run since";
         said.push(why.to_string());

@@ -6,6 +6,7 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, Command};
 use quorate_api::Level;
 use quorate_api::guarantees::Guarantees;
+use std::collections::BTreeSet;
 
 /// Whether the user has named a `--level`. It must precede the field that takes the value.
 #[derive(Clone, Copy, Debug)]
@@ -31,13 +32,20 @@ impl clap::Args for IsLevelGiven {
     }
 }
 
-/// The guarantees of the keyspaces in a backup. None: the members do not tell them.
+/// The guarantees of the keyspaces in a backup, also at their earlier write levels. None: the
+/// members do not tell them.
 pub struct Covered(Option<Vec<Guarantees>>);
 
 impl Covered {
     pub fn of(session: &Session, prefix: &str) -> Covered {
         let basis = session.runtime.block_on(Basis::of(&session.client));
-        Covered(basis.map(|it| under(prefix, &it.guarantees())))
+        Covered(basis.map(|basis| {
+            let mut all = under(prefix, &basis.guarantees());
+            let mut earlier = basis.earlier.clone();
+            earlier.retain(|old| all.iter().any(|it| it.keyspace.as_ref() == Some(&old.name)));
+            all.extend(earlier.iter().flat_map(|it| basis.guarantees_of(it)));
+            all
+        }))
     }
 
     /// The lowest level from `quorum` on that misses no more than `all` does.
@@ -60,7 +68,8 @@ impl Covered {
             };
             format!("level {level} may miss acknowledged writes in {}; {cure}", weak.subject())
         };
-        all.iter().filter(|it| !it.is_fresh_at(level)).map(sentence).collect()
+        let weak = all.iter().filter(|it| !it.is_fresh_at(level));
+        BTreeSet::from_iter(weak.map(sentence)).into_iter().collect()
     }
 }
 
