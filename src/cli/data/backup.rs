@@ -5,12 +5,14 @@ mod level;
 use super::archive::{Archive, MANIFEST, Manifest, Shortfall, Source, Unwritten};
 use super::progress::Progress;
 use super::scan::copy::{self, Demand};
-use super::schema::Description;
+use super::scan::escaped;
+use super::schema::{Description, Schema};
 use super::session::{PAGE_KEYS, Session, TransferArgs, now_ms};
 use crate::cli::guarantees::warn;
 use crate::cli::{print_result, say};
 use anyhow::{Context, bail, ensure};
 use level::{Covered, IsLevelGiven};
+use quorate_api::keyspace::Keyspace;
 use quorate_api::scan::{Detail, Scan};
 use quorate_api::{Level, token};
 use serde_json::{Value, json};
@@ -90,6 +92,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
             };
             error.context(format!("the backup is incomplete (run it again to resume{hint})"))
         })?;
+        finish(session, &mut archive).context("the backup is incomplete")?;
         report(&archive, args.transfer.access.json)?;
         Ok(archive.is_partial())
     })
@@ -154,7 +157,7 @@ fn begin(folder: &Path, manifest: Manifest) -> anyhow::Result<Archive> {
 }
 
 fn resume(args: &Args, mut new: Manifest) -> anyhow::Result<Archive> {
-    let (archive, folder) = (Archive::open(&args.folder)?, args.folder.display());
+    let (mut archive, folder) = (Archive::open(&args.folder)?, args.folder.display());
     let Manifest { source: begun, finished_at_ms, started_at_ms, parts, .. } = &archive.manifest;
     let state = if archive.is_partial() { "finished, partial" } else { "complete" };
     ensure!(finished_at_ms.is_none(), "{folder} holds a {state} backup; name a new folder");
@@ -172,12 +175,42 @@ fn resume(args: &Args, mut new: Manifest) -> anyhow::Result<Archive> {
         "{folder} holds an incomplete backup of cluster {cluster_id} with prefix {prefix:?} at \
          level {level}; resume it with the same, or name a new folder"
     );
-    archive.read(|_, _| Ok(()))?;
-    archive.remove_unlisted()?;
     let age_s = now_ms().saturating_sub(*started_at_ms) / 1_000;
+    archive.read(|key, _| check_meaning(&key, &archive.manifest.schema, &new.schema))?;
+    archive.remove_unlisted()?;
+    archive.manifest.schema = new.schema;
     say(format!("resuming after {} keys; this backup began {age_s} s ago", archive.keys()));
     warn(&archive.caveats());
     Ok(archive)
+}
+
+/// A backup has one schema, and it must hold for every record.
+fn check_meaning(key: &[u8], before: &Schema, now: &Schema) -> anyhow::Result<()> {
+    let (was, is) = (before.describe(key), now.describe(key));
+    ensure!(
+        was == is,
+        "the key `{}` was `{was}` when it was saved, and is `{is}` now; name a new folder",
+        escaped(key)
+    );
+    Ok(())
+}
+
+/// Takes the present schema, since the scan may have met keys of a keyspace that was created
+/// meanwhile. Fails if it has met keys of one that was dropped.
+fn finish(session: &Session, archive: &mut Archive) -> anyhow::Result<()> {
+    let (before, now) = (&archive.manifest.schema, Description::of(session)?.schema);
+    let is_dropped =
+        |it: &Keyspace| before.describe(it.prefix.as_bytes()) != now.describe(it.prefix.as_bytes());
+    if before.keyspaces.iter().any(is_dropped) {
+        archive.read(|key, _| {
+            match Keyspace::of(&key, &before.keyspaces).is_some_and(is_dropped) {
+                true => check_meaning(&key, before, &now),
+                false => Ok(()),
+            }
+        })?;
+    }
+    (archive.manifest.schema, archive.manifest.finished_at_ms) = (now, Some(now_ms()));
+    archive.commit(&mut Unwritten::default())
 }
 
 fn fill(
@@ -205,8 +238,5 @@ fn fill(
         });
         scanned.and(archive.commit(&mut records))?;
     }
-    // The scan may have met keys of a keyspace that was created meanwhile.
-    archive.manifest.schema = Description::of(session)?.schema;
-    archive.manifest.finished_at_ms = Some(now_ms());
-    archive.commit(&mut records)
+    Ok(())
 }
