@@ -107,6 +107,9 @@ pub struct NodeInfo {
     /// The cluster has recovered without it, so it serves nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_fenced: bool,
+    /// The prefixes for which the caller has the role `admin`. None: it needs no role.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub admin_prefixes: Option<Vec<String>>,
 }
 
 impl NodeInfo {
@@ -120,6 +123,7 @@ impl NodeInfo {
             is_purging: false,
             is_rebuilding: false,
             is_fenced: false,
+            admin_prefixes: None,
         }
     }
 }

@@ -187,6 +187,15 @@ impl Caller {
         self.login.as_ref().map(|login| login.name.to_string())
     }
 
+    /// None: it needs no role.
+    pub fn admin_prefixes(&self) -> Option<Vec<String>> {
+        let Login { security, name, .. } = self.login.as_ref()?;
+        Some(security.with_users(|all| {
+            let grants = all.users.get(name).into_iter().flat_map(|user| &user.grants);
+            grants.filter(|it| it.role == Role::Admin).map(|it| it.prefix.clone()).collect()
+        }))
+    }
+
     pub fn check_key(&self, role: Role, key: &[u8]) -> Result<(), Denied> {
         self.require(role, key).map_err(|denied| self.remote.deny(denied))
     }

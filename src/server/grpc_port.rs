@@ -237,7 +237,10 @@ impl GrpcPort {
             },
         };
         Ok(match answer {
-            (Told::Status(status), hello) => (Told::Status(caller.redact(status)), hello),
+            (Told::Status(status), mut hello) => {
+                hello.node.iter_mut().for_each(|it| it.admin_prefixes = caller.admin_prefixes());
+                (Told::Status(caller.redact(status)), hello)
+            }
             other => other,
         })
     }

@@ -90,4 +90,8 @@ fn a_user_who_is_no_admin_imports_with_a_warning_about_expiry() {
     let found = by_key(&app("export --prefix app/").1);
     assert_eq!(found["app/l"], all[2]);
     assert!(found["app/1"]["value"] == "w" && found["app/2"]["expires_at_ms"].is_u64());
+
+    assert!(app("backup saved --prefix app/").0 && app("put app/l x").0);
+    let (succeeded, _, said) = app("restore saved --overwrite --key app/l");
+    assert!(!succeeded && said.contains("nothing was restored: the user lacks the role"), "{said}");
 }

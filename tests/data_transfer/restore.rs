@@ -112,3 +112,41 @@ fn a_restore_warns_of_fencing_tokens_and_raises_only_counters() {
     let (code, _, said) = restore(&target, &folder, &format!("--bump lock:t:={}", i64::MAX));
     assert!(code == 2 && said.contains("`lock:t:1` would overflow"), "{said}");
 }
+
+#[test]
+fn a_second_rollback_repeats_no_token() {
+    let cluster = start(1, 1, "");
+    put_all(&cluster, &[("lock:token", "41")]);
+    let folder = backup(&cluster);
+    for expected in ["1042", "2043"] {
+        assert_eq!(restore(&cluster, &folder, "--overwrite --bump lock:token=1000").0, 0);
+        ok(&cluster, &["increment", "lock:token", "1"], "");
+        assert_eq!(values(&cluster), json!({ "lock:token": expected }));
+    }
+}
+
+#[test]
+fn a_backup_is_not_resumed_over_a_keyspace_that_has_changed_its_strategy() {
+    let mut cluster = start(3, 1, "keyspaces: [{name: hits, prefix: 'hits:'}]");
+    let keys = Vec::from_iter((0..2_000).map(|it| format!("hits:{it}")));
+    put_all(&cluster, &Vec::from_iter(keys.iter().map(|key| (&key[..], "1"))));
+    cluster.kill(3);
+    let folder = tempfile::tempdir().unwrap();
+    let backup = ["backup", folder.path().to_str().unwrap(), "--retry-s", "1"];
+    assert_eq!(run(&cluster, &backup, b"").0, 1);
+    cluster.restart(3);
+    ok(&cluster, &["keyspace", "drop", "hits", "--delete-data"], "");
+    ok(&cluster, &["keyspace", "create", "hits", "--conflict", "pn_counter"], "");
+    let (code, _, said) = run(&cluster, &backup, b"");
+    assert!(code == 2 && said.contains("was `lww` when it was saved"), "{said}");
+}
+
+#[test]
+fn writes_at_an_earlier_level_count_for_warnings_and_backups() {
+    let cluster = start(3, 3, "keyspaces: [{name: fast, prefix: 'fast:', w: one}]");
+    let said = run(&cluster, &["keyspace", "alter", "fast", "-w", "quorum"], b"").2;
+    assert!(said.contains("writes at the earlier `w`"), "{said}");
+    let folder = tempfile::tempdir().unwrap();
+    let report = ok(&cluster, &["backup", folder.path().to_str().unwrap(), "--json"], "");
+    assert_eq!(serde_json::from_str::<Value>(&report).unwrap()["level"], "all");
+}

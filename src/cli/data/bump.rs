@@ -39,6 +39,10 @@ impl Bump {
         self.bump.is_empty()
     }
 
+    pub fn prefixes(&self) -> impl Iterator<Item = &[u8]> {
+        self.bump.iter().map(|it| it.0.as_bytes())
+    }
+
     /// Fails unless all prefixes are linearizable among these keyspaces.
     pub fn check(&self, keyspaces: &[Keyspace]) -> anyhow::Result<()> {
         for (prefix, _) in &self.bump {

@@ -117,7 +117,7 @@ fn write(
     args: &Args,
     restorer: &Arc<Restorer>,
 ) -> anyhow::Result<Tally> {
-    let mut tally = Tally::new(args.dry_run, args.transfer.access.json);
+    let mut tally = Tally::new(args);
     let mut writer = Writer::new(&session.runtime);
     // A slow reader of the output must not hold up the runtime, so this thread counts and prints.
     let (sender, outcomes) = std::sync::mpsc::channel();

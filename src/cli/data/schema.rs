@@ -56,11 +56,19 @@ impl Schema {
 pub struct Description {
     pub cluster_id: u64,
     pub schema: Schema,
+    /// The prefixes for which the user has the role `admin`. None: no role is needed, or known.
+    admin_prefixes: Option<Vec<String>>,
     /// The default strategy with all its settings, as JSON.
     conflict: String,
 }
 
 impl Description {
+    /// Whether the user has the role `admin` for all keys that begin with this.
+    pub fn is_admin_of(&self, prefix: &[u8]) -> bool {
+        let all = self.admin_prefixes.as_ref();
+        all.is_none_or(|all| all.iter().any(|it| prefix.starts_with(it.as_bytes())))
+    }
+
     /// Waits for a new cluster to activate its features.
     pub fn of(session: &Session) -> Result<Description, Failure> {
         let mut retries = session.retries();
@@ -80,7 +88,9 @@ impl Description {
             let settings = agreement.settings.clone();
             let schema =
                 Schema { keyspaces: settings.all_keyspaces(), conflict: settings.conflict };
-            return Ok(Description { cluster_id: agreement.id, schema, conflict });
+            let admin_prefixes =
+                answer.and_then(|it| it.hello.node.as_ref()?.admin_prefixes.clone());
+            return Ok(Description { cluster_id: agreement.id, schema, admin_prefixes, conflict });
         }
     }
 

@@ -47,12 +47,22 @@ pub fn plan(session: &Arc<Session>, archive: &Archive, args: &Args) -> anyhow::R
     let present = target.schema.clone();
     let missing = target.schema.adopt(&needed)?;
     args.bump.check(&target.schema.keyspaces)?;
+    args.bump.prefixes().try_for_each(|prefix| check_role(&target, prefix))?;
     let extremes = check_records(archive, args, &present, &target)?;
     session.runtime.block_on(probe(session, extremes))?;
     if !missing.is_empty() {
         check_creation(session, &target, &missing)?;
     }
     Ok(Plan { target, needed, missing })
+}
+
+fn check_role(target: &Description, key: &[u8]) -> anyhow::Result<()> {
+    ensure!(
+        target.is_admin_of(key),
+        "the user lacks the role admin for `{}`; choose other keys with `--prefix`",
+        escaped(key)
+    );
+    Ok(())
 }
 
 /// Checks every part, and that each selected record will mean the same in the target.
@@ -69,6 +79,7 @@ fn check_records(
             return Ok(());
         }
         unmatched.remove_matching(&key);
+        check_role(target, &key)?;
         let (was, is) = (archive.manifest.schema.describe(&key), target.schema.describe(&key));
         ensure!(
             was == is,

@@ -5,6 +5,7 @@
 use super::Args;
 use super::checks::Plan;
 use super::tally::Outcome;
+use crate::cli::data::Bump;
 use crate::cli::data::key::{Key, fresh_stamp};
 use crate::cli::data::schema::{Kind, Kinds};
 use crate::cli::data::session::{PAGE_KEYS, Session, now_ms};
@@ -22,6 +23,7 @@ pub struct Restorer {
     kinds: Kinds,
     overwrite: bool,
     dry_run: bool,
+    bump: Bump,
     /// Whether the cluster has no record under the backup's prefix, so no key needs a read.
     is_empty: bool,
     /// The keyspaces that this restore creates. They have no records either.
@@ -66,6 +68,7 @@ impl Restorer {
             kinds: plan.target.kinds(),
             overwrite: args.overwrite,
             dry_run: args.dry_run,
+            bump: args.bump.clone(),
             is_empty,
             created: plan.missing.clone(),
             deleted,
@@ -185,6 +188,11 @@ impl Restorer {
         if shows_the_same(&before, &wanted) {
             return Ok(Outcome::Unchanged);
         }
+        // A token counter never goes back: it may be above an earlier bump already.
+        let is_token = self.bump.prefixes().any(|prefix| name.starts_with(prefix));
+        if is_token && number(&before) > number(&wanted) {
+            return Ok(Outcome::Superseded);
+        }
         if !self.dry_run {
             let payload = wanted.first().map(|it| &it.payload);
             key.assign(payload, self.kinds.has_default_ttl(name)).await?;
@@ -196,6 +204,10 @@ impl Restorer {
 fn live_values(record: &Record) -> Vec<Shown> {
     let now_ms = now_ms();
     record.siblings().filter_map(|sibling| record.show(sibling, now_ms)).collect()
+}
+
+fn number(values: &[Shown]) -> Option<i64> {
+    std::str::from_utf8(&values.first()?.payload.value).ok()?.parse().ok()
 }
 
 fn too_large(record: &Record) -> Option<Outcome> {

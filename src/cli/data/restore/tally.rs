@@ -1,5 +1,6 @@
 //! Counts what a restore has made of each key, and reports it.
 
+use super::Args;
 use crate::cli::data::scan::escaped;
 use crate::cli::{FAILED, print, print_result, say};
 use serde_json::{Value, json};
@@ -24,6 +25,7 @@ pub enum Outcome {
 
 #[derive(Default)]
 pub struct Tally {
+    overwrite: bool,
     dry_run: bool,
     json: bool,
     written: u64,
@@ -40,8 +42,9 @@ pub struct Tally {
 }
 
 impl Tally {
-    pub fn new(dry_run: bool, json: bool) -> Tally {
-        Tally { dry_run, json, ..Tally::default() }
+    pub fn new(args: &Args) -> Tally {
+        let (overwrite, dry_run, json) = (args.overwrite, args.dry_run, args.transfer.access.json);
+        Tally { overwrite, dry_run, json, ..Tally::default() }
     }
 
     /// Names the key if it ends up as a mixture or cannot be restored; in a dry run, if it differs.
@@ -77,7 +80,9 @@ impl Tally {
 
     pub fn report(&self) -> anyhow::Result<ExitCode> {
         let differing = self.superseded + self.merged;
-        if differing > 0 {
+        if differing > 0 && self.overwrite {
+            say(format!("{differing} counters under `--bump` are above the backup, and stay so"));
+        } else if differing > 0 {
             say(format!(
                 "{differing} keys keep later writes or deletes, and differ from the backup; \
                  `--overwrite` rolls them back"
