@@ -154,12 +154,41 @@ fn members_without_a_data_centre_get_one_and_keep_their_files() {
     let mut cluster = Cluster::start(3, QUICK);
     cluster.agreed_id(1);
     write_all(&cluster, 1, "before");
+    must(&cluster, "cluster set data_center=eats");
     for _ in 0..2 {
         assert_eq!(must(&cluster, "cluster set data_center=east"), "data_center=east: in effect\n");
     }
-    assert!(run(&cluster, "cluster set data_center=west").1.contains("cannot be changed"));
     must(&cluster, "cluster set n=east:3");
+    assert!(run(&cluster, "cluster set data_center=west").1.contains("cannot be changed"));
     cluster.restart(2);
     must(&cluster, "get key0 --level local_quorum --local-dc east");
     assert_all(&cluster, 2, "before");
+}
+
+#[test]
+fn default_levels_above_the_remaining_factor_act_as_all() {
+    let keyspaces = "keyspaces: [{name: two, prefix: 'two:', r: 2, w: 2}]";
+    let settings = format!("replication: {{n: 2, r: 2, w: 2}}\n  {keyspaces}\n  {QUICK}");
+    let mut cluster = Cluster::prepare(3, &settings);
+    for node in 1..=2 {
+        change_file(&cluster, node, |file| {
+            file.lines().filter(|it| !it.contains("{id: 3,")).map(|it| format!("{it}\n")).collect()
+        });
+        cluster.spawn(node);
+    }
+    (1..=2).for_each(|node| cluster.wait_ready(node));
+    (1..=2).for_each(|node| drop(cluster.agreed_id(node)));
+    cluster.kill(2);
+    must(&cluster, "cluster recover --lost n2 --yes");
+    cluster.kill(1);
+    cluster.restart(1);
+    for key in ["k", "two:k"] {
+        must(&cluster, &format!("put {key} v"));
+        assert_eq!(cluster.request(1, "GET", &format!("/v1/kv/{key}"), &[], b"").text(), "v");
+    }
+    assert_eq!(cluster.request(1, "GET", "/v1/kv/k?r=2", &[], b"").status, 400);
+    join(&mut cluster, 3, "east");
+    must(&cluster, "cluster set n=2");
+    cluster.kill(3);
+    assert_ne!(cluster.request(1, "PUT", "/v1/kv/two:k", &[], b"w").status, 200);
 }

@@ -124,7 +124,8 @@ pub(super) fn allowed_for(
     keeps_all_writes(view, &state.lost).map(|()| state)
 }
 
-/// The same for a change that puts all members without a data centre into this one.
+/// The same for a change that puts all members without a data centre into this one, or all if
+/// each has one.
 pub(super) fn named(view: &View, name: &str) -> Result<ClusterState, Failure> {
     let is_special = |it: char| it.is_control() || it.is_whitespace() || ":,{}\"".contains(it);
     if !(1..=64).contains(&name.len()) || name.contains(is_special) {
@@ -132,7 +133,9 @@ pub(super) fn named(view: &View, name: &str) -> Result<ClusterState, Failure> {
         return Err(Failure::Invalid(format!("the data centre is {name:?}; allowed: {allowed}")));
     }
     let mut state = allowed(view, TopologyChange::default())?;
-    for member in state.next.iter_mut().flatten().filter(|it| it.data_center.is_empty()) {
+    let renames = state.next.iter().flatten().all(|it| !it.data_center.is_empty());
+    for member in state.next.iter_mut().flatten().filter(|it| renames || it.data_center.is_empty())
+    {
         member.data_center = name.to_string();
     }
     Ok(state)

@@ -14,6 +14,7 @@ use quorate_api::keyspace::Keyspace;
 use quorate_api::order::Order;
 use quorate_api::recovery::RECOVERY;
 use quorate_api::{Failure, Reply};
+use quorate_strategies::Member;
 
 /// A recovery outwaits the failure detectors, which may not have noticed the loss yet.
 const RECOVERY_US: u64 = 15_000_000;
@@ -118,8 +119,14 @@ impl Epochs {
         name: &str,
     ) -> Result<Progress, Failure> {
         let members = &view.settings.next.as_ref().unwrap_or(&view.settings.topology).members;
-        if members.iter().all(|it| !it.data_center.is_empty()) {
-            let why = "all members have a data centre already, and it cannot be changed";
+        let replication = &view.settings.replication;
+        let is_counted = replication.is_per_center() || replication.next_factor.is_some();
+        let is_mistyped =
+            |it: &Member| it.data_center == members[0].data_center && it.data_center != name;
+        let may_rename = !is_counted && members.iter().all(is_mistyped);
+        if members.iter().all(|it| !it.data_center.is_empty()) && !may_rename {
+            let why = "all members have a data centre already. It cannot be changed once there \
+                       are several, or `n` names it";
             let is_done = members.iter().any(|it| it.data_center == name);
             return if is_done { Ok(Progress::Done) } else { Err(Failure::Invalid(why.into())) };
         }
