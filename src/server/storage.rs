@@ -101,9 +101,8 @@ pub struct Storage {
 /// An error that stays is logged so often.
 const REPORTED_US: u64 = 60_000_000;
 
-const IF_DAMAGED: &str = "if a file is damaged, move the node's folder away and keep it. Started \
-    empty, it reads its data from the others, unless one of them is damaged too: then see \
-    docs/salvage.md";
+const IF_DAMAGED: &str = "if a file is damaged and no other node reports that, move this node's \
+    folder away, keep it, and start the node empty. Otherwise see docs/salvage.md";
 
 /// An error that comes again and again: the same one is logged once in [`REPORTED_US`], and
 /// different ones once in a second.
