@@ -31,8 +31,9 @@
 //! * Tombstones and expiry start no job.
 
 use super::runs::{Run, bytes, merge, runs_of};
+use super::table_size::sized;
 use super::{Job, Picker, View};
-use crate::{Entry, read};
+use crate::{Entry, Invalid, Settings, read};
 use quorate_schema::of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -42,8 +43,14 @@ pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     about: "tiered on all levels but the last: fewer rewrites than leveled at a similar read cost",
     paper: "Dostoevsky: Dayan and Idreos, SIGMOD 2018, section 4.1",
     schema: of::<LazyLeveled>,
-    build: |settings| Ok(Box::new(read::<LazyLeveled>(settings)?)),
+    build,
 };
+
+fn build(settings: &Settings) -> Result<Box<dyn Picker>, Invalid> {
+    let lazy = read::<LazyLeveled>(settings)?;
+    let table_mib = lazy.table_mib;
+    Ok(sized(lazy, table_mib, LazyLeveled::default().table_mib))
+}
 
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -52,7 +59,7 @@ struct LazyLeveled {
     /// to all others together.
     #[schemars(range(min = 2, max = 100))]
     size_ratio: u64,
-    /// Target size of output tables.
+    /// Target size of output tables. At the default, they grow to a 4,096th of a large store.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
 }

@@ -52,8 +52,9 @@
 //! * Tombstones on level 0 wait until level 0 is merged.
 
 use super::runs::{Run, merge, runs_of};
+use super::table_size::sized;
 use super::{Job, Picker, TableMeta, View};
-use crate::{Entry, read};
+use crate::{Entry, Invalid, Settings, read};
 use bytes::Bytes;
 use quorate_schema::of;
 use schemars::JsonSchema;
@@ -65,8 +66,14 @@ pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     about: "sorted runs of growing size: low read and space amplification, more rewriting",
     paper: "O'Neil et al., Acta Informatica 33, 1996; LevelDB; RocksDB, FAST 2021, section 3",
     schema: of::<Leveled>,
-    build: |settings| Ok(Box::new(read::<Leveled>(settings)?)),
+    build,
 };
+
+fn build(settings: &Settings) -> Result<Box<dyn Picker>, Invalid> {
+    let leveled = read::<Leveled>(settings)?;
+    let table_mib = leveled.table_mib;
+    Ok(sized(leveled, table_mib, Leveled::default().table_mib))
+}
 
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -84,7 +91,7 @@ struct Leveled {
     /// Size ratio between adjacent levels.
     #[schemars(range(min = 2, max = 100))]
     level_ratio: u64,
-    /// Target size of output tables.
+    /// Target size of output tables. At the default, they grow to a 4,096th of a large store.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
     /// Number of levels, level 0 included. The last one has no target size.

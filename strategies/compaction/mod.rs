@@ -39,6 +39,9 @@
 //!   may be done in slices of keys. Each slice replaces its part of that run. The inputs from above
 //!   stay until the end, also after a crash in between.
 //!
+//! To return disk space, an engine also rewrites a few neighbouring tables of a run by itself. They
+//! are busy meanwhile, and their output stays in that run.
+//!
 //! # Caveats: what is left out, and what it would take
 //!
 //! * A picker does not say where to cut: an engine may merge a job in parallel parts by keys, but
@@ -52,6 +55,7 @@ mod lazy_leveled;
 mod leveled;
 mod runs;
 mod size_tiered;
+mod table_size;
 mod time_window;
 mod unified;
 
@@ -131,6 +135,12 @@ pub struct View<'a> {
 /// now and then without a change, since time passes.
 pub trait Picker: Send + Sync {
     fn pick(&self, view: &View<'_>) -> Option<Job>;
+
+    /// The size of the tables in a store whose tables have `stored_bytes` in all. The engine asks
+    /// when it rewrites tables to return disk space.
+    fn table_bytes(&self, _stored_bytes: u64) -> u64 {
+        16 << 20
+    }
 }
 
 /// Stands for all compaction strategies: `Choice<Compaction>` is one of them, with its settings.

@@ -31,6 +31,7 @@
 //! * Levels below 1, left by another strategy, stay as they are.
 
 use super::runs::{Run, are_neighbours, by_age, bytes, merge_neighbours};
+use super::table_size::sized;
 use super::{Job, Picker, View};
 use crate::registry::within;
 use crate::{Entry, Invalid, Settings, read};
@@ -49,7 +50,8 @@ pub(super) const ENTRY: Entry<dyn Picker> = Entry {
 fn build(settings: &Settings) -> Result<Box<dyn Picker>, Invalid> {
     let tiered = read::<SizeTiered>(settings)?;
     within("min_threshold", tiered.min_threshold, 2, tiered.max_threshold)?;
-    Ok(Box::new(tiered))
+    let table_mib = tiered.table_mib;
+    Ok(sized(tiered, table_mib, SizeTiered::default().table_mib))
 }
 
 #[derive(Serialize, Deserialize, JsonSchema)]
@@ -70,7 +72,7 @@ pub(super) struct SizeTiered {
     /// Runs up to this size share one bucket.
     #[schemars(range(min = 0, max = 1_048_576))]
     pub min_run_mib: u64,
-    /// Target size of output tables.
+    /// Target size of output tables. At the default, they grow to a 4,096th of a large store.
     #[schemars(range(min = 1, max = 65_536))]
     pub table_mib: u64,
 }

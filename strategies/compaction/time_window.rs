@@ -40,6 +40,7 @@
 
 use super::runs::{Run, are_neighbours, by_age, merge_neighbours};
 use super::size_tiered::SizeTiered;
+use super::table_size::sized;
 use super::{Job, Picker, TableMeta, View};
 use crate::registry::within;
 use crate::{Entry, Invalid, Settings, read};
@@ -59,7 +60,8 @@ pub(super) const ENTRY: Entry<dyn Picker> = Entry {
 fn build(settings: &Settings) -> Result<Box<dyn Picker>, Invalid> {
     let window = read::<TimeWindow>(settings)?;
     within("min_threshold", window.min_threshold, 2, window.max_threshold)?;
-    Ok(Box::new(window))
+    let table_mib = window.table_mib;
+    Ok(sized(window, table_mib, TimeWindow::default().table_mib))
 }
 
 #[derive(Serialize, Deserialize, JsonSchema)]
@@ -74,7 +76,7 @@ struct TimeWindow {
     /// Maximum runs per merge in the current window.
     #[schemars(range(min = 2, max = 1_000))]
     max_threshold: usize,
-    /// Target size of output tables.
+    /// Target size of output tables. At the default, they grow to a 4,096th of a large store.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
 }

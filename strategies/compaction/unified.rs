@@ -45,6 +45,7 @@
 //! * Tombstones and expiry start no job.
 
 use super::runs::{Run, are_neighbours, by_age, merge_neighbours};
+use super::table_size::sized;
 use super::{Job, Picker, View};
 use crate::{Entry, Invalid, Settings, read};
 use quorate_schema::of;
@@ -72,7 +73,8 @@ fn build(settings: &Settings) -> Result<Box<dyn Picker>, Invalid> {
     }
     let levels = words.iter().map(Word::level).collect::<Result<Vec<_>, _>>()?;
     let base_bytes = (unified.base_mib << 20) as f64;
-    Ok(Box::new(Levels { levels, base_bytes, table_mib: unified.table_mib }))
+    let table_mib = unified.table_mib;
+    Ok(sized(Levels { levels, base_bytes, table_mib }, table_mib, Unified::default().table_mib))
 }
 
 #[derive(Serialize, Deserialize, JsonSchema)]
@@ -85,7 +87,7 @@ struct Unified {
     /// Size of a level-0 run; set it to the memtable size.
     #[schemars(range(min = 1, max = 1_048_576))]
     base_mib: u64,
-    /// Target size of output tables.
+    /// Target size of output tables. At the default, they grow to a 4,096th of a large store.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
 }
