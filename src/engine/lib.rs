@@ -92,7 +92,7 @@ use std::sync::Arc;
 
 /// Why [`Engine::compact`] gave up.
 const NOT_COMPACTED: &str =
-    "not compacted: the disk lacks space for a copy of the live data, or the engine is closing";
+    "not compacted: the disk lacks space for the new files, or the engine is closing";
 
 /// Opens the engine that `config` names. The folder is made if it is absent; `memory` leaves it
 /// alone. The picker decides the compactions of `lsm`.

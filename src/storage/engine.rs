@@ -189,8 +189,8 @@ pub trait Engine: Send + Sync {
     /// Rewrites the files without deleted, expired and overwritten values, and returns when done.
     ///
     /// # Errors
-    /// `Refused` if the disk lacks space for the copy, or the engine closes meanwhile. After any
-    /// other error the engine is read-only.
+    /// `Refused` if the disk lacks space for the new files, or the engine closes meanwhile. After
+    /// any other error the engine is read-only.
     fn compact(&self) -> Result<(), EngineError> {
         Ok(())
     }

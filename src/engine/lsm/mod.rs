@@ -280,7 +280,7 @@ impl Engine for Lsm {
     }
 
     fn compact(&self) -> Result<(), EngineError> {
-        let done = self.tree.compact_all(compaction::Scope::All)?;
+        let done = self.tree.compact_all()?;
         let dir = self.tree.shared.folder.path();
         done.then_some(()).ok_or_else(|| EngineError::refused(dir, crate::NOT_COMPACTED))
     }
@@ -300,7 +300,7 @@ impl Engine for Lsm {
             // A panic of the thread was turned into the engine's failure by its watch.
             let _ = thread.join();
         }
-        let _no_compaction = self.tree.full_compaction.lock();
+        let _no_compaction = self.tree.reclaiming.lock();
         let failed = signals.check_writable();
         let mut log = self.tree.commit_log.log.lock();
         signals.refuse_writes("the engine is closed");

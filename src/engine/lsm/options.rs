@@ -15,8 +15,10 @@ const LEVEL0_STOP: usize = 36;
 /// so flushes and compactions can reuse each other's obsolete files.
 pub const FLUSH_TABLE_BYTES: u64 = 16 << 20;
 /// A large compaction is divided into slices of this size. After each slice, its old files can be
-/// deleted. So it needs little additional space.
+/// deleted. So it needs little additional space. Larger SSTables get larger slices.
 const SLICE_BYTES: u64 = 128 << 20;
+/// In a store with more SSTables than this, compactions merge small ones instead of moving them.
+const MANY_TABLES: u64 = 4_096;
 
 #[derive(Clone)]
 pub struct Options {
@@ -42,6 +44,7 @@ pub struct Options {
     pub background_nice: i32,
     pub compaction_bytes_per_s: u64,
     pub slice_bytes: u64,
+    pub many_tables: u64,
     /// Between two estimates of the garbage.
     pub reclaim_interval: Duration,
     /// The most bytes of obsolete files that are kept for reuse.
@@ -85,6 +88,7 @@ impl Options {
             background_nice: config.background_nice as i32,
             compaction_bytes_per_s: config.compaction_mib_per_s << 20,
             slice_bytes: SLICE_BYTES,
+            many_tables: MANY_TABLES,
             reclaim_interval: Duration::from_secs(10),
             spare_bytes: config.spare_tables_mib << 20,
             spares_for_flushes: (config.memtable_mib << 20) * (config.memtables - 1),
@@ -95,6 +99,11 @@ impl Options {
             now_s: Arc::new(seconds_since_1970),
             space: FreeSpace::real(),
         }
+    }
+
+    /// Less garbage is not worth the flush with which its removal begins.
+    pub fn least_garbage_bytes(&self) -> u64 {
+        self.memtable_bytes / 4
     }
 }
 

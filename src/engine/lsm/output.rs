@@ -61,8 +61,8 @@ pub fn at_level(tables: &[Arc<Table>], level: u32, run: Option<u64>) -> Vec<Leve
     tables.iter().map(|table| LevelTable { level, run, table: Arc::clone(table) }).collect()
 }
 
-/// The files of large values. The `victims` are mostly garbage. A compaction copies the values that
-/// are still used from them into new files.
+/// The files of large values that are mostly garbage, and their numbers. A compaction copies the
+/// values that are still used from them into new files.
 #[derive(Default)]
 pub struct LargeValues {
     pub files: Blobs,

@@ -1,19 +1,23 @@
 //! Returns disk space after deletes and expiry, under every compaction strategy.
 //!
-//! Strategies react to flushes, and deletes are too small to cause any. So a thread estimates the
-//! garbage, and merges all SSTables once it is half of the store. That writes less than it frees.
+//! Strategies react to flushes, and deletes are too small to cause any. So a thread searches for
+//! spans that are mostly garbage (`garbage.rs`), and has them rewritten (`compaction/spans.rs`). A
+//! full compaction does the same with all SSTables.
 
-use super::compaction::Scope;
-use super::garbage;
+use super::compaction::{Span, Wanted};
+use super::garbage::Search;
 use super::tree::Tree;
 use crate::{threads, wal};
 use quorate_storage::EngineError;
+use std::cmp::Reverse;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;
 
 /// After an attempt, the thread rests this many times as long as the attempt took.
 const REST_TIMES: u32 = 20;
+/// But for no more than so many intervals.
+const MOST_INTERVALS: u32 = 30;
 
 /// The background thread.
 pub fn run(tree: &Tree) -> Result<(), EngineError> {
@@ -27,7 +31,8 @@ pub fn run(tree: &Tree) -> Result<(), EngineError> {
         if changes != examined && tree.reclaim()? {
             examined = changes;
         }
-        due = Instant::now() + interval.max(start.elapsed() * REST_TIMES);
+        due = Instant::now()
+            + (start.elapsed() * REST_TIMES).clamp(interval, interval * MOST_INTERVALS);
     }
     Ok(())
 }
@@ -41,38 +46,121 @@ impl Tree {
         (self.commit_log.written_bytes(), expired.sum())
     }
 
-    /// Compacts the store if half of it is garbage. Returns false if it should be tried again.
+    /// Rewrites spans of garbage until it finds no more. Returns false if it should be tried again.
     pub fn reclaim(&self) -> Result<bool, EngineError> {
-        let options = &self.shared.options;
-        let expired_s = options.expired_s.load(Relaxed);
+        let mut search = self.search();
         // Reads report a damaged block. An estimate is no reason to stop taking writes.
-        let estimate = garbage::estimate(&self.shared.versions.current_owned(), expired_s);
-        let Ok(garbage) = estimate else { return Ok(true) };
-        if garbage.bytes < (garbage.stored_bytes / 2).max(options.memtable_bytes / 4) {
+        let mut garbage = search.weigh_expiry().and_then(|()| search.find()).unwrap_or_default();
+        let expired_s = search.expired_s;
+        // It would keep the files of the rewritten SSTables.
+        drop(search);
+        if garbage.bytes < self.shared.options.least_garbage_bytes() {
             return Ok(true);
         }
         tracing::info!(garbage_mib = garbage.bytes >> 20, "compacting to return disk space");
-        self.compact_all(Scope::AllUnlessBusy)
+        self.flush_committed()?;
+        while !garbage.spans.is_empty() {
+            if !self.rewrite_all(garbage.spans)? {
+                return Ok(false);
+            }
+            let mut search = self.search();
+            (search.with_memtables, search.expired_s) = (false, expired_s);
+            garbage = search.find().unwrap_or_default();
+        }
+        Ok(true)
     }
 
-    /// Flushes, merges all SSTables and deletes the spare files. Returns false if it gave up.
-    pub fn compact_all(&self, scope: Scope) -> Result<bool, EngineError> {
-        let (_turn, shared) = (self.full_compaction.lock(), &self.shared);
+    fn search(&self) -> Search<'_> {
+        Search::new(&self.shared, self.searches.fetch_add(1, Relaxed))
+    }
+
+    /// Takes the oldest span first, so that the tombstones above it can go, too. One that does not
+    /// fit on the disk is no reason to leave the others.
+    fn rewrite_all(&self, newest_first: Vec<Span>) -> Result<bool, EngineError> {
+        let (_turn, mut is_done) = (self.reclaiming.lock(), true);
+        for span in newest_first.into_iter().rev() {
+            is_done &= self.rewrite(span)?;
+        }
+        self.release_spares();
+        Ok(is_done)
+    }
+
+    /// Flushes, rewrites all SSTables and deletes the spare files. Returns false if it gave up.
+    pub fn compact_all(&self) -> Result<bool, EngineError> {
+        let _turn = self.reclaiming.lock();
+        self.flush_committed()?;
+        let victims = || self.shared.versions.current().version.large_values().victims;
+        // Only the first pass frees the tombstones, and shows which large values are dead.
+        let is_done =
+            self.rewrite_runs(&Wanted::All)? && self.rewrite_runs(&Wanted::Leftovers(victims()))?;
+        self.release_spares();
+        Ok(is_done)
+    }
+
+    /// Rewrites each run that has entries from before the call, newest first. The strategy moves
+    /// entries only into older runs, or merges runs into a new one. So none escapes the pass, and
+    /// new flushes do not prolong it.
+    fn rewrite_runs(&self, wanted: &Wanted) -> Result<bool, EngineError> {
+        let versions = &self.shared.versions;
+        let newest = versions.current().version.runs().map(|(_, run)| run.max_sequence).max();
+        let mut done: Option<(u32, Reverse<u64>, u64)> = None;
+        loop {
+            let version = Arc::clone(&versions.current().version);
+            let old = version.runs().filter(|(_, run)| Some(run.min_sequence) <= newest);
+            let by_age = old.map(|(level, run)| ((level, Reverse(run.min_sequence), run.id), run));
+            let left = by_age.filter(|(age, _)| {
+                done.is_none_or(|done| *age > done && (age.0, age.2) != (done.0, done.2))
+            });
+            let Some((age, run)) = left.min_by_key(|(age, _)| *age) else { return Ok(true) };
+            let (level, _, id) = age;
+            let span = Span::of(level, run, &run.tables, wanted.clone());
+            drop(version);
+            if !self.rewrite(span)? {
+                return Ok(false);
+            }
+            if versions.current().version.run(level, id).is_some() {
+                done = Some(age);
+            }
+        }
+    }
+
+    /// Waits until the jobs of a span have ended. Returns false if one gave up.
+    fn rewrite(&self, span: Span) -> Result<bool, EngineError> {
+        self.compactor.begin_span(span, &self.shared.signals);
+        let waited = self.wait_for_span();
+        let is_done = self.compactor.span_outcome() == Some(true);
+        self.compactor.end_span();
+        waited.map(|()| is_done)
+    }
+
+    fn wait_for_span(&self) -> Result<(), EngineError> {
+        let (shared, has_ended) = (&self.shared, || self.compactor.span_outcome().is_some());
+        if shared.options.inline {
+            while !has_ended() && self.compact_once()? {}
+            return Ok(());
+        }
+        shared.signals.wait_until(|requests| requests.closing || has_ended())?;
+        shared.check_writable()
+    }
+
+    /// Moves what was committed so far into SSTables.
+    fn flush_committed(&self) -> Result<(), EngineError> {
+        let shared = &self.shared;
         shared.check_writable()?;
         self.switch_memtable_if_any();
         if shared.options.inline {
-            self.flush_all()?;
+            return self.flush_all();
         }
-        let newest = shared.versions.current().immutable.first().cloned();
-        if let Some(newest) = newest {
-            let waits =
-                || shared.versions.current().immutable.iter().any(|it| Arc::ptr_eq(it, &newest));
-            shared.signals.wait_until(|requests| requests.closing || !waits())?;
-        }
-        let done = self.compactor.compact_all(shared, scope).inspect_err(|it| shared.fail(it))?;
-        self.throttle.adjust(shared);
-        shared.versions.spares.release();
+        let Some(newest) = shared.versions.current().immutable.first().cloned() else {
+            return Ok(());
+        };
+        let waits =
+            || shared.versions.current().immutable.iter().any(|it| Arc::ptr_eq(it, &newest));
+        shared.signals.wait_until(|requests| requests.closing || !waits())
+    }
+
+    fn release_spares(&self) {
+        self.shared.versions.spares.release();
         wal::release_spares(&self.commit_log.log);
-        Ok(done)
     }
 }

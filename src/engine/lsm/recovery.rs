@@ -50,7 +50,7 @@ pub fn recover(
     let manifest = Manifest::create(&folder, next_manifest.max(old_number + 1), contents)?;
     remove_orphans(&folder, &files, &manifest, &version);
     let current = memtables.into_super_version(replayed.last_sequence, version);
-    let table_bytes = current.version.bytes_per_level().iter().sum();
+    let table_bytes = current.version.table_bytes();
     let log = Log::start(&folder, log_settings(&options), &replayed)?;
     let versions = VersionSet::new(&folder, current, manifest, next_file, options.spare_bytes);
     versions.spares.set_table_bytes(table_bytes);

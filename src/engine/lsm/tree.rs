@@ -30,6 +30,7 @@ use quorate_storage::EngineError;
 use quorate_storage::Stats;
 use quorate_strategies::compaction::Picker;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::Instant;
 
 /// A memtable is also flushed when the log has grown by this many times the size of a full
@@ -44,8 +45,10 @@ pub struct Tree {
     pub throttle: WriteThrottle,
     pub flusher: Flusher,
     pub compactor: Compactor,
-    /// Held during a full compaction, before any other lock.
-    pub full_compaction: Mutex<()>,
+    /// Held while spans are rewritten, before any other lock.
+    pub reclaiming: Mutex<()>,
+    /// How often garbage was searched for. Each search reads other blocks.
+    pub searches: AtomicU64,
     stalls: Mutex<Stalls>,
 }
 
@@ -68,7 +71,8 @@ impl Tree {
             throttle: WriteThrottle::default(),
             flusher: Flusher::default(),
             compactor: Compactor::new(picker, options.compaction_bytes_per_s),
-            full_compaction: Mutex::default(),
+            reclaiming: Mutex::default(),
+            searches: AtomicU64::new(0),
             stalls: Mutex::default(),
             shared: SharedState { folder, options, versions, signals },
         };

@@ -20,6 +20,7 @@ use arc_swap::{ArcSwap, Guard};
 use parking_lot::Mutex;
 use quorate_storage::EngineError;
 use quorate_storage::Stats;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
@@ -103,15 +104,14 @@ impl VersionSet {
         flushed: Option<&Arc<Memtable>>,
     ) -> Result<(), EngineError> {
         let mut manifest = self.manifest.lock();
-        let removed_ids: Vec<u64> = removed.iter().map(|old| old.table.id()).collect();
         let before = Arc::clone(&self.current.load().version);
-        let version = before.with(&removed_ids, added, blobs).map_err(|id| {
+        let version = before.with(removed, added, blobs).map_err(|id| {
             let what = "would overlap another table of its run: the strategy broke its contract";
             EngineError::refused(&self.folder.path_of(&files::table(id)), what)
         })?;
         let place = |new: &LevelTable| Place { level: new.level, run: new.run };
         manifest.append(&VersionEdit {
-            removed: removed_ids,
+            removed: removed.iter().map(|old| old.table.id()).collect(),
             added: added.iter().map(|new| (new.table.id(), place(new))).collect(),
             flushed_sequence: flushed.map_or(0, |memtable| memtable.last_sequence()),
         })?;
@@ -126,8 +126,8 @@ impl VersionSet {
             }
         });
         drop(manifest);
-        let stays = |id| added.iter().any(|new| new.table.id() == id);
-        let obsolete = removed.iter().filter(|old| !stays(old.table.id()));
+        let staying: BTreeSet<u64> = added.iter().map(|new| new.table.id()).collect();
+        let obsolete = removed.iter().filter(|old| !staying.contains(&old.table.id()));
         self.spares.set_table_bytes(self.table_bytes());
         obsolete.for_each(|old| old.table.retire(&self.spares));
         let dead = before.blobs.files().filter(|blob| !version.blobs.contains(blob.number()));
@@ -137,12 +137,12 @@ impl VersionSet {
 
     /// Total size of the tables.
     pub fn table_bytes(&self) -> u64 {
-        self.current.load().version.bytes_per_level().iter().sum()
+        self.current.load().version.table_bytes()
     }
 
     /// The memory of all filters and pinned indexes.
     pub fn table_memory_bytes(&self) -> u64 {
-        self.current().version.tables().map(|table| table.table.memory_bytes() as u64).sum()
+        self.current().version.runs().map(|(_, run)| run.memory_bytes).sum()
     }
 
     pub fn add_stats(&self, stats: &mut Stats) {
@@ -155,8 +155,7 @@ impl VersionSet {
         stats.tables = stats.tables_per_level.iter().sum();
         stats.table_bytes = stats.bytes_per_level.iter().sum();
         stats.value_bytes = version.blobs.files().map(|file| file.bytes()).sum();
-        stats.dead_value_bytes =
-            stats.value_bytes.saturating_sub(version.live_blob_bytes().values().sum());
+        stats.dead_value_bytes = stats.value_bytes.saturating_sub(version.live_blob_bytes());
         stats.table_entries = version.entries_per_level().iter().sum();
         stats.table_memory_bytes = self.table_memory_bytes();
         stats.spare_bytes = self.spares.bytes();

@@ -1,10 +1,10 @@
 //! Asks the compaction strategy for jobs, checks them, and knows which jobs are running.
 
-use super::{Compactor, Scope};
-use crate::lsm::options::FLUSH_TABLE_BYTES;
+use super::Compactor;
+use super::spans::{Request, Rewrite};
 use crate::lsm::shared::SharedState;
 use crate::lsm::version::{LevelTable, Version};
-use crate::table::Table;
+use crate::table::{Origin, Table};
 use quorate_strategies::compaction::{Job, View};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -48,68 +48,102 @@ impl Schedule {
     }
 }
 
-/// The input SSTables of all running jobs.
-#[derive(Debug, Default)]
+/// The inputs and outputs of all running jobs.
+#[derive(Default)]
 pub struct RunningJobs {
     inputs: BTreeSet<u64>,
+    outputs: Vec<Output>,
     /// Set if the strategy has found no job, and nothing has changed since.
     pub is_idle: bool,
-    /// Set after a job did not fit on the disk.
+    /// Set after a job of the strategy did not fit on the disk.
     pub pause: Option<super::space::Pause>,
-    /// Set while a full compaction runs, or waits for the other jobs to end.
-    pub is_exclusive: bool,
+    /// The span that is being rewritten.
+    pub request: Option<Request>,
+    /// Whether the span comes before the strategy. They take turns, so that neither starves.
+    is_spans_turn: bool,
 }
 
 impl RunningJobs {
-    pub fn is_empty(&self) -> bool {
-        self.inputs.is_empty()
-    }
-
     pub fn may_make_room(&self) -> bool {
         !self.inputs.is_empty() || !self.is_idle
     }
+
+    pub fn is_busy(&self, id: u64) -> bool {
+        self.inputs.contains(&id)
+    }
 }
 
-/// A job that was checked. While this value exists, no other job can use its inputs.
+/// Where a running job will put its SSTables.
+struct Output {
+    /// The first input, which identifies the job.
+    job: u64,
+    level: u32,
+    run: Option<u64>,
+    first_key: Vec<u8>,
+    last_key: Vec<u8>,
+    origin: Origin,
+}
+
+impl Output {
+    fn of(job: &Job, inputs: &[LevelTable]) -> Self {
+        let tables = || inputs.iter().map(|input| &*input.table);
+        Output {
+            job: job.inputs[0],
+            level: job.output_level,
+            run: job.output_run,
+            first_key: tables().map(Table::first_key).min().unwrap_or_default().to_vec(),
+            last_key: tables().map(Table::last_key).max().unwrap_or_default().to_vec(),
+            origin: origin_of(inputs),
+        }
+    }
+
+    /// Whether both together could break an invariant of their level. This needs no common input:
+    /// one job may fill a gap between two inputs of the other.
+    fn collides(&self, other: &Output) -> bool {
+        self.level == other.level
+            && self.first_key <= other.last_key
+            && other.first_key <= self.last_key
+            && ((self.run.is_some() && self.run == other.run)
+                || interleave(self.origin, other.origin))
+    }
+}
+
+pub fn origin_of(inputs: &[LevelTable]) -> Origin {
+    inputs.iter().map(|input| input.table.origin()).reduce(Origin::union).unwrap_or_default()
+}
+
+/// Whether neither is newer throughout.
+pub fn interleave(a: Origin, b: Origin) -> bool {
+    a.min_sequence <= b.max_sequence && b.min_sequence <= a.max_sequence
+}
+
+/// A job that was checked. While this value exists, no other job can use its inputs. It holds no
+/// version, since that would keep the files that other jobs make obsolete.
 pub struct ClaimedJob<'a> {
     compactor: &'a Compactor,
     pub job: Job,
-    scope: Scope,
+    /// Set if the job belongs to a span.
+    pub rewrite: Option<Rewrite>,
     /// The inputs that still have to be merged.
     pub inputs: Vec<LevelTable>,
-    /// The SSTables of all levels, as they were at the start of the job or after its last slice.
-    pub version: Arc<Version>,
 }
 
 impl ClaimedJob<'_> {
-    /// Whether the job must end without a result.
-    pub fn is_cancelled(&self, shared: &SharedState) -> bool {
-        let delays_commits = || {
-            let runs = shared.versions.current().version.level0_runs();
-            runs > self.version.level0_runs() && runs >= shared.options.level0_slowdown
-        };
-        shared.signals.is_closing() || (self.scope == Scope::AllUnlessBusy && delays_commits())
-    }
-
     /// The SSTables outside the job that may have older entries of the keys in `inputs`.
-    pub fn older_outside(&self, inputs: &[LevelTable]) -> Vec<Arc<Table>> {
-        let oldest = inputs.iter().map(|input| input.table.min_sequence()).min();
-        let overlaps =
-            |other: &LevelTable| inputs.iter().any(|input| input.table.overlaps(&other.table));
-        let older = self.version.tables().filter(|other| {
-            let outside = !self.job.inputs.contains(&other.table.id());
-            let beneath = other.level > self.job.output_level
-                || (other.level == self.job.output_level
-                    && Some(other.table.max_sequence()) < oldest);
-            outside && beneath && overlaps(other)
-        });
-        older.map(|other| other.table).collect()
+    pub fn older_outside(&self, version: &Version, inputs: &[LevelTable]) -> Version {
+        let (oldest, level) = (origin_of(inputs).min_sequence, self.job.output_level);
+        let own: BTreeSet<u64> = self.job.inputs.iter().copied().collect();
+        let overlapping = inputs.iter().flat_map(|input| overlapping(version, input));
+        Version::part(overlapping.filter(|other| {
+            let beneath = other.level > level
+                || (other.level == level && other.table.max_sequence() < oldest);
+            beneath && !own.contains(&other.table.id())
+        }))
     }
+}
 
-    /// Whether there are no older entries below the output of the job.
-    pub fn is_bottommost(&self) -> bool {
-        self.older_outside(&self.inputs).is_empty()
-    }
+fn overlapping(version: &Version, with: &LevelTable) -> impl Iterator<Item = LevelTable> {
+    version.within(with.table.first_key(), with.table.last_key())
 }
 
 impl Drop for ClaimedJob<'_> {
@@ -118,39 +152,43 @@ impl Drop for ClaimedJob<'_> {
         for id in &self.job.inputs {
             running.inputs.remove(id);
         }
+        running.outputs.retain(|output| output.job != self.job.inputs[0]);
         running.is_idle = false;
+        if let Some(rewrite) = self.rewrite.as_mut() {
+            running.is_spans_turn = false;
+            running.request.iter_mut().for_each(|request| request.job_ended(rewrite));
+        }
     }
 }
 
 impl Compactor {
-    /// Reserves all SSTables, if there are any. No other job may be running.
-    pub fn claim_all(&self, shared: &SharedState, scope: Scope) -> Option<ClaimedJob<'_>> {
-        let version = Arc::clone(&shared.versions.current().version);
-        let inputs: Vec<LevelTable> = version.tables().collect();
-        let job = Job {
-            inputs: inputs.iter().map(|input| input.table.id()).collect(),
-            output_level: inputs.iter().map(|input| input.level).max()?,
-            output_run: None,
-            table_bytes: FLUSH_TABLE_BYTES,
-            reason: "a full compaction",
-        };
-        self.running.lock().inputs.extend(&job.inputs);
-        Some(ClaimedJob { compactor: self, job, scope, inputs, version })
-    }
-
-    /// Asks the strategy for a job, and reserves its inputs.
+    /// Takes the next job of the strategy or of the span, and reserves its inputs.
     pub fn claim(&self, shared: &SharedState) -> Option<ClaimedJob<'_>> {
         let quiet = shared.signals.lock().compactions.quiet;
-        let mut running = self.running.lock();
-        if running.is_exclusive {
-            return None;
-        }
+        let running = &mut *self.running.lock();
+        let version = Arc::clone(&shared.versions.current().version);
+        let claimed = [running.is_spans_turn, !running.is_spans_turn].into_iter().find_map(|it| {
+            if it {
+                self.claim_rewrite(running, &version)
+            } else {
+                self.claim_picked(shared, running, &version, quiet)
+            }
+        });
+        running.is_idle |= claimed.is_none();
+        claimed
+    }
+
+    fn claim_picked(
+        &self,
+        shared: &SharedState,
+        running: &mut RunningJobs,
+        version: &Version,
+        quiet: bool,
+    ) -> Option<ClaimedJob<'_>> {
         running.pause.take_if(|pause| pause.is_over(shared));
         if running.pause.is_some() {
-            running.is_idle = true;
             return None;
         }
-        let version = Arc::clone(&shared.versions.current().version);
         let mut tables: Vec<_> = version.tables().map(|table| table.meta()).collect();
         let expired_s = shared.options.expired_s.load(Relaxed);
         for table in &mut tables {
@@ -158,32 +196,41 @@ impl Compactor {
             for (by_s, _) in table.expiry.iter_mut().filter(|(by_s, _)| *by_s > expired_s) {
                 *by_s = u64::MAX;
             }
-            table.busy = running.inputs.contains(&table.id);
+            table.busy = running.is_busy(table.id);
         }
         let view = View { tables: &tables, now_s: (shared.options.now_s)(), quiet };
-        let picked = self.picker.pick(&view).or_else(|| collect_garbage(&version, &running));
-        let Some(job) = picked else {
-            running.is_idle = true;
-            return None;
-        };
-        match check(&version, &job, |id| running.inputs.contains(&id)) {
-            Ok(inputs) => {
-                running.inputs.extend(inputs.iter().map(|input| input.table.id()));
-                Some(ClaimedJob { compactor: self, job, scope: Scope::Picked, inputs, version })
-            }
-            Err(what) => {
+        let job = self.picker.pick(&view).or_else(|| collect_garbage(version, running))?;
+        let inputs = check(version, &job, |id| running.is_busy(id))
+            .inspect_err(|what| {
                 tracing::error!(?job, what, "a compaction strategy broke its contract");
-                running.is_idle = true;
-                None
-            }
+            })
+            .ok()?;
+        let claimed = self.reserve(running, job, inputs)?;
+        running.is_spans_turn = true;
+        Some(claimed)
+    }
+
+    /// Starts a job that has passed [`check`]. None: it must wait until another job has ended.
+    pub fn reserve(
+        &self,
+        running: &mut RunningJobs,
+        job: Job,
+        inputs: Vec<LevelTable>,
+    ) -> Option<ClaimedJob<'_>> {
+        let output = Output::of(&job, &inputs);
+        if running.outputs.iter().any(|other| other.collides(&output)) {
+            return None;
         }
+        running.outputs.push(output);
+        running.inputs.extend(&job.inputs);
+        Some(ClaimedJob { compactor: self, job, rewrite: None, inputs })
     }
 }
 
 /// Finds a job that rewrites a single SSTable, because it uses files of large values that are
 /// mostly garbage.
 fn collect_garbage(version: &Version, running: &RunningJobs) -> Option<Job> {
-    let is_idle = |id| !running.inputs.contains(&id);
+    let is_idle = |id| !running.is_busy(id);
     let LevelTable { level, run, table } = version.most_garbage_references(is_idle)?;
     Some(Job {
         inputs: vec![table.id()],
@@ -205,24 +252,21 @@ pub fn check(
     if wanted.is_empty() || wanted.len() < job.inputs.len() {
         return Err("inputs are none or named twice".to_string());
     }
-    let (inputs, outside): (Vec<_>, Vec<_>) =
-        version.tables().partition(|table| wanted.contains(&table.table.id()));
+    let is_input = |table: &LevelTable| wanted.contains(&table.table.id());
+    let inputs: Vec<LevelTable> = version.tables().filter(is_input).collect();
     if inputs.len() < wanted.len() {
         return Err("an input does not exist".to_string());
     }
     if let Some(id) = job.inputs.iter().find(|id| is_busy(**id)) {
         return Err(format!("table {id} is busy"));
     }
-    let newest = inputs.iter().map(|input| input.table.max_sequence()).max().unwrap_or_default();
+    let origin = origin_of(&inputs);
     for input in &inputs {
-        for other in outside.iter().filter(|other| other.table.overlaps(&input.table)) {
-            let was_newer = is_before(other, input.level, input.table.max_sequence());
-            let is_newer = is_before(other, job.output_level, newest);
-            let is_clear = other.level != job.output_level
-                || other.table.min_sequence() > newest
-                || inputs
-                    .iter()
-                    .all(|input| other.table.max_sequence() < input.table.min_sequence());
+        for other in overlapping(version, input).filter(|other| !is_input(other)) {
+            let was_newer = is_before(&other, input.level, input.table.max_sequence());
+            let is_newer = is_before(&other, job.output_level, origin.max_sequence);
+            let is_clear =
+                other.level != job.output_level || !interleave(other.table.origin(), origin);
             if was_newer != is_newer || !is_clear {
                 let id = other.table.id();
                 return Err(format!("table {id} would change sides with its output"));
@@ -233,7 +277,7 @@ pub fn check(
 }
 
 /// Whether a lookup searches `table` before an SSTable at `level` with `max_sequence`.
-fn is_before(table: &LevelTable, level: u32, max_sequence: u64) -> bool {
+pub fn is_before(table: &LevelTable, level: u32, max_sequence: u64) -> bool {
     (table.level, std::cmp::Reverse(table.table.max_sequence()))
         < (level, std::cmp::Reverse(max_sequence))
 }

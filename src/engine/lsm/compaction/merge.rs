@@ -5,14 +5,17 @@
 //! sorted run.
 
 use super::Compactor;
-use super::jobs::ClaimedJob;
+use super::jobs::{ClaimedJob, origin_of};
+use super::older::Older;
 use super::slices::{self, Slice};
 use super::space::Floor;
+use super::spans::Hidden;
 use crate::entry::{Cursor, Item, Kind};
+use crate::lsm::options::FLUSH_TABLE_BYTES;
 use crate::lsm::output::{LargeValues, OutputFiles, RunWriter};
 use crate::lsm::shared::SharedState;
 use crate::lsm::version::LevelTable;
-use crate::table::{MergeCursor, Origin, RunCursor, Table};
+use crate::table::{MergeCursor, Origin, RunCursor};
 use quorate_storage::EngineError;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -33,7 +36,10 @@ impl Compactor {
         shared: &SharedState,
         claimed: &mut ClaimedJob<'_>,
     ) -> Result<bool, EngineError> {
-        let mut slices = slices::cut(claimed, shared.options.slice_bytes).into_iter().peekable();
+        // Each slice ends with a partly filled SSTable, so it must hold several.
+        let times = (claimed.job.table_bytes / FLUSH_TABLE_BYTES).max(1);
+        let slice_bytes = shared.options.slice_bytes.saturating_mul(times);
+        let mut slices = slices::cut(claimed, slice_bytes).into_iter().peekable();
         while let Some(slice) = slices.next() {
             let mut obsolete = slice.rewritten.clone();
             if slices.peek().is_none() {
@@ -42,8 +48,6 @@ impl Compactor {
             if !self.merge_slice(shared, claimed, &slice, &obsolete)? {
                 return Ok(false);
             }
-            // The old version would prevent the deletion of its files.
-            claimed.version = Arc::clone(&shared.versions.current().version);
         }
         Ok(true)
     }
@@ -81,7 +85,7 @@ struct SliceMerge<'a> {
     slice: &'a Slice,
     inputs: Vec<LevelTable>,
     /// SSTables outside the job that may have older entries. Tombstones for these keys must stay.
-    older: Vec<Arc<Table>>,
+    older: Older,
     origin: Origin,
     values: LargeValues,
     expired_s: u64,
@@ -104,11 +108,14 @@ impl<'a> SliceMerge<'a> {
         slice: &'a Slice,
     ) -> Self {
         let inputs: Vec<_> = claimed.inputs.iter().chain(&slice.rewritten).cloned().collect();
-        let origins = inputs.iter().map(|input| input.table.origin());
-        let origin = origins.reduce(Origin::union).unwrap_or_default();
-        let older = claimed.older_outside(&inputs);
+        let origin = origin_of(&inputs);
+        let version = Arc::clone(&shared.versions.current().version);
+        let older = claimed.older_outside(&version, &inputs);
+        let looks_up = claimed.rewrite.as_ref().is_some_and(|rewrite| rewrite.looks_up);
+        let older = if looks_up { Older::tables(older) } else { Older::ranges(&older) };
         let expired_s = shared.options.expired_s.load(Relaxed);
-        let (values, floor) = (claimed.version.large_values(), Floor::now(shared));
+        let values = version.large_values();
+        drop(version);
         SliceMerge {
             compactor,
             shared,
@@ -119,7 +126,7 @@ impl<'a> SliceMerge<'a> {
             origin,
             values,
             expired_s,
-            floor,
+            floor: Floor::now(shared),
             unfinished_bytes: AtomicU64::new(0),
         }
     }
@@ -181,13 +188,17 @@ impl<'a> SliceMerge<'a> {
     ) -> Result<Option<OutputFiles>, EngineError> {
         let mut merge = MergeCursor::new(self.sources());
         merge.seek(start)?;
-        let job = &self.claimed.job;
+        let ClaimedJob { job, rewrite, .. } = self.claimed;
+        let first_key = if merge.is_valid() { merge.key() } else { start };
+        let mut hidden = Hidden::new(rewrite.as_ref(), first_key)?;
         let (level, table_bytes) = (job.output_level, job.table_bytes);
         let mut output = RunWriter::new(self.shared, level, table_bytes, self.origin, &self.values);
         let mut written = 0;
         let (mut entries, mut added, step_bytes) = (0_u64, 0, self.floor.step_bytes(self.shared));
         while merge.is_valid() && end.is_none_or(|end| merge.key() < end) {
-            if let Some(item) = self.kept(merge.key(), merge.item()) {
+            if !hidden.has(merge.key())?
+                && let Some(item) = self.kept(merge.key(), merge.item())?
+            {
                 // A large value may be copied.
                 let is_copied = item.kind == Kind::Pointer && !self.values.victims.is_empty();
                 added += if is_copied { step_bytes } else { item.value.len() as u64 };
@@ -195,7 +206,7 @@ impl<'a> SliceMerge<'a> {
             }
             entries += 1;
             if entries.is_multiple_of(CHECK_ENTRIES) || added >= step_bytes {
-                if self.claimed.is_cancelled(self.shared) || self.floor.is_reached(self.shared) {
+                if self.shared.signals.is_closing() || self.floor.is_reached(self.shared) {
                     return Ok(None);
                 }
                 added = 0;
@@ -225,11 +236,11 @@ impl<'a> SliceMerge<'a> {
 
     /// Decides what is written for an entry: the entry itself, a tombstone, or nothing. A tombstone
     /// is dropped if there is no older entry of its key.
-    fn kept<'i>(&self, key: &[u8], item: Item<'i>) -> Option<Item<'i>> {
+    fn kept<'i>(&self, key: &[u8], item: Item<'i>) -> Result<Option<Item<'i>>, EngineError> {
         let expired = item.expires_s != 0 && item.expires_s <= self.expired_s;
         if item.kind != Kind::Tombstone && !expired {
-            return Some(item);
+            return Ok(Some(item));
         }
-        self.older.iter().any(|table| table.covers(key)).then_some(TOMBSTONE)
+        Ok(self.older.may_have(key)?.then_some(TOMBSTONE))
     }
 }

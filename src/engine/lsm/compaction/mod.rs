@@ -6,6 +6,8 @@
 //!                                                 several threads (`merge`)
 //! ```
 //!
+//! To return disk space, the engine adds jobs of its own, which take turns with these (`spans`).
+//!
 //! # Invariants
 //!
 //! * An SSTable is the input of at most one job at a time.
@@ -13,17 +15,18 @@
 //! * A tombstone is dropped only if no SSTable outside the job can have an older entry of its key.
 //! * A job does not fill the disk: it gives up before, and is tried again later (`space`).
 
-mod full;
 mod jobs;
 mod limiter;
 mod merge;
+mod older;
 mod slices;
 mod space;
+mod spans;
 
-pub use full::Scope;
 pub use jobs::Schedule;
 #[cfg(test)]
 pub use jobs::check;
+pub use spans::{Span, Wanted};
 
 use super::output::at_level;
 use super::shared::SharedState;
@@ -36,6 +39,7 @@ use parking_lot::Mutex;
 use quorate_storage::EngineError;
 use quorate_storage::Stats;
 use quorate_strategies::compaction::Picker;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
@@ -97,17 +101,23 @@ impl Compactor {
         let start = Instant::now();
         let level0 = claimed.inputs.iter().filter(|input| input.level == 0);
         let level0_bytes = level0.map(|input| input.table.bytes()).sum();
-        if !self.move_tables(shared, &claimed)? && !self.merge(shared, &mut claimed)? {
-            if !shared.signals.is_closing() {
+        // The engine must have failed before the job ends, or its span would seem to lack space.
+        if !self.run(shared, &mut claimed).inspect_err(|error| shared.fail(error))? {
+            if claimed.rewrite.is_none() && !shared.signals.is_closing() {
                 self.running.lock().pause = Some(space::Pause::after(shared, start.elapsed()));
-                drop(claimed);
-                // Commits that wait for level 0 learn from the next attempt that no job runs.
-                shared.signals.notify(|requests| requests.compactions.due = true);
             }
+            drop(claimed);
+            // Commits that wait for level 0 learn from the next attempt that no job runs.
+            shared.signals.notify(|requests| requests.compactions.due = true);
             return Ok(None);
         }
+        claimed.rewrite.iter_mut().for_each(|rewrite| rewrite.is_done = true);
         self.compactions.fetch_add(1, Relaxed);
         Ok(Some(Compacted { level0_bytes, took: start.elapsed() }))
+    }
+
+    fn run(&self, shared: &SharedState, claimed: &mut ClaimedJob<'_>) -> Result<bool, EngineError> {
+        Ok(self.move_tables(shared, claimed)? || self.merge(shared, claimed)?)
     }
 
     /// A trivial move: tables that overlap nothing in a deeper output level change their level
@@ -117,30 +127,33 @@ impl Compactor {
         shared: &SharedState,
         claimed: &ClaimedJob<'_>,
     ) -> Result<bool, EngineError> {
-        let ClaimedJob { job, inputs, version, .. } = claimed;
-        let is_input = |id| inputs.iter().any(|input| input.table.id() == id);
-        let joined: Vec<LevelTable> = version
-            .tables()
-            .filter(|other| other.level == job.output_level && Some(other.run) == job.output_run)
-            .filter(|other| !is_input(other.table.id()))
-            .collect();
-        let movable = |input: &LevelTable| {
-            let fits = input.table.bytes() <= job.table_bytes.saturating_mul(2);
-            let clear = |other: &LevelTable| !other.table.overlaps(&input.table);
-            input.level < job.output_level && fits && joined.iter().all(clear)
+        let ClaimedJob { job, inputs, .. } = claimed;
+        let version = Arc::clone(&shared.versions.current().version);
+        let own: BTreeSet<u64> = job.inputs.iter().copied().collect();
+        let joined = job.output_run.and_then(|run| version.run(job.output_level, run));
+        let movable = |LevelTable { level, table, .. }: &LevelTable| {
+            let fits = table.bytes() <= job.table_bytes.saturating_mul(2);
+            let met = joined.map_or(&[][..], |run| run.within(table.first_key(), table.last_key()));
+            *level < job.output_level && fits && met.iter().all(|it| own.contains(&it.id()))
         };
-        let disjoint = (1..inputs.len())
-            .all(|at| inputs[..at].iter().all(|other| !other.table.overlaps(&inputs[at].table)));
-        let droppable = |input: &LevelTable| {
-            input.table.tombstones() * 4 > input.table.entries() && claimed.is_bottommost()
-        };
-        if !disjoint || !inputs.iter().all(movable) || inputs.iter().any(droppable) {
+        let mut by_key: Vec<&Table> = inputs.iter().map(|input| &*input.table).collect();
+        by_key.sort_by(|a, b| a.first_key().cmp(b.first_key()));
+        let disjoint = by_key.windows(2).all(|pair| !pair[0].overlaps(pair[1]));
+        let bytes: u64 = by_key.iter().map(|table| table.bytes()).sum();
+        // Keys that arrive in order would otherwise stay in the small tables of their flush.
+        let too_small = inputs.len() > 1
+            && bytes / (inputs.len() as u64) < job.table_bytes / 2
+            && version.tables_per_level().iter().sum::<u64>() > shared.options.many_tables;
+        if !disjoint || too_small || !inputs.iter().all(movable) {
+            return Ok(false);
+        }
+        let is_bottommost = || claimed.older_outside(&version, inputs).runs().next().is_none();
+        if by_key.iter().any(|it| it.tombstones() * 4 > it.entries()) && is_bottommost() {
             return Ok(false);
         }
         let tables: Vec<Arc<Table>> = inputs.iter().map(|input| Arc::clone(&input.table)).collect();
         let moved = at_level(&tables, job.output_level, job.output_run);
         shared.versions.log_and_apply(inputs, &moved, &[], None)?;
-        let bytes = tables.iter().map(|table| table.bytes()).sum();
         self.moved_bytes.fetch_add(bytes, Relaxed);
         Ok(true)
     }

@@ -227,7 +227,6 @@ fn what_was_committed_and_what_is_dead_are_counted() {
 
 #[test]
 fn expired_values_stay_until_they_may_go_and_then_free_their_table() {
-    use quorate_strategies::{Choice, Compaction};
     let dir = folder();
     let picker = Choice::<Compaction>::named("time_window").unwrap().build();
     let lsm = open_with(options(), dir.path(), picker).unwrap();

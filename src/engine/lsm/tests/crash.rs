@@ -7,8 +7,7 @@ use crate::crash::{
 };
 use crate::disk::Simulated;
 use crate::disk::simulated::Operation;
-use quorate_strategies::compaction::Compaction;
-use quorate_strategies::{Choice, Family};
+use quorate_strategies::Family;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
@@ -18,6 +17,8 @@ const POLICIES: [SyncPolicy; 3] = [SyncPolicy::Always, SyncPolicy::Interval, Syn
 struct Tested {
     strategy: String,
     options: Options,
+    /// Whether the steps that wait for compactions also return disk space.
+    reclaims: bool,
 }
 
 /// Strategies of this folder's tests, besides the registered ones: with so little data they reach
@@ -53,7 +54,7 @@ impl Tested {
             now_s: Arc::new(|| 0),
             ..options()
         };
-        Tested { strategy, options }
+        Tested { strategy, options, reclaims: false }
     }
 
     fn picker(&self) -> Box<dyn Picker> {
@@ -77,7 +78,35 @@ impl Subject for Tested {
     fn open(&self, disk: &Simulated) -> Result<Box<dyn Store>, EngineError> {
         let folder = Folder::new(Arc::new(disk.clone()), Path::new("/db"));
         let lsm = Lsm::open_with(folder, self.options.clone(), self.picker(), Salvage::No)?;
-        Ok(Box::new(lsm))
+        Ok(if self.reclaims { Box::new(Reclaiming(lsm)) } else { Box::new(lsm) })
+    }
+}
+
+struct Reclaiming(Lsm);
+
+impl Store for Reclaiming {
+    fn commit(&self, batch: Vec<Write>, sync: Option<SyncPolicy>) -> Result<(), EngineError> {
+        self.0.commit_with(batch, sync)
+    }
+
+    fn get(&self, key: &[u8]) -> Result<Option<Bytes>, EngineError> {
+        Engine::get(&self.0, key)
+    }
+
+    fn everything(&self) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
+        self.0.everything()
+    }
+
+    fn flush(&self) -> Result<(), EngineError> {
+        self.0.flush().and_then(|()| self.0.compact())
+    }
+
+    fn settle(&self) -> Result<(), EngineError> {
+        self.0.tree.reclaim().and_then(|_| self.0.settle())
+    }
+
+    fn close(&self) -> Result<(), EngineError> {
+        Engine::close(&self.0)
     }
 }
 
@@ -97,6 +126,14 @@ fn simulated_crashes_lose_nothing_that_was_durable() {
     assert!(totals.crashes >= totals.scenarios, "{totals:?}");
     // An edit of the manifest that was torn at the border of two sectors.
     run_seeds(test, 3_318..3_319, Scenario::new, tested);
+}
+
+#[test]
+fn crashes_while_spans_are_rewritten_lose_nothing_and_bring_nothing_back() {
+    let test = "engine::lsm::tests::crash::crashes_while_spans";
+    let reclaiming = |seed| Box::new(Tested { reclaims: true, ..Tested::new(seed) }) as _;
+    let totals = run_seeds(test, seeds(70), Scenario::new, reclaiming);
+    assert!(totals.crashes >= totals.scenarios, "{totals:?}");
 }
 
 /// Each operation at which a disk can fill up or fail.

@@ -10,10 +10,13 @@ mod inspect;
 mod model;
 mod reclaim;
 mod salvage;
+mod spans;
+mod tables;
 
 use super::*;
 use quorate_config::{Compression, CompressionByLevel, SyncPolicy};
 use quorate_strategies::compaction::{Job, TableMeta, View};
+use quorate_strategies::{Choice, Compaction};
 use std::time::Duration;
 
 /// Merges everything into level 1 as soon as level 0 holds `at` tables.
@@ -57,6 +60,10 @@ impl Picker for Cascade {
             reason: "a level is crowded",
         })
     }
+
+    fn table_bytes(&self, _: u64) -> u64 {
+        500
+    }
 }
 
 /// Never compacts.
@@ -65,6 +72,36 @@ struct Idle;
 impl Picker for Idle {
     fn pick(&self, _: &View<'_>) -> Option<Job> {
         None
+    }
+}
+
+/// A registered strategy for tiny tables. It sees them `up` times as large as they are, and gets
+/// tables that are `down` times smaller than it wants.
+struct Scaled {
+    picker: Box<dyn Picker>,
+    up: u64,
+    down: u64,
+}
+
+impl Scaled {
+    fn new(name: &str, settings: serde_json::Value, up: u64, down: u64) -> Box<Self> {
+        let settings = settings.as_object().unwrap().clone();
+        let picker = Choice::<Compaction>::new(name, settings).unwrap().build();
+        Box::new(Scaled { picker, up, down })
+    }
+}
+
+impl Picker for Scaled {
+    fn pick(&self, view: &View<'_>) -> Option<Job> {
+        let larger =
+            |table: &TableMeta| TableMeta { bytes: table.bytes * self.up, ..table.clone() };
+        let tables = Vec::from_iter(view.tables.iter().map(larger));
+        let job = self.picker.pick(&View { tables: &tables, ..*view })?;
+        Some(Job { table_bytes: job.table_bytes / self.down, ..job })
+    }
+
+    fn table_bytes(&self, stored_bytes: u64) -> u64 {
+        self.picker.table_bytes(stored_bytes * self.up) / self.down
     }
 }
 

@@ -40,16 +40,45 @@ fn deleted_shrunken_and_expired_values_are_reclaimed() {
 }
 
 #[test]
-fn overwrites_and_deletes_of_small_values_are_left_to_the_strategy() {
+fn overwrites_and_scattered_deletes_are_left_to_the_strategy() {
     let dir = folder();
     let lsm = open(dir.path(), Options { inline: true, ..options() });
     write(&lsm, 100..1_000, |key| put(key, "small"));
     for round in 0..4 {
         write(&lsm, 0..50, |key| put(key, [round; 2_000]));
     }
-    write(&lsm, 100..1_000, remove);
+    write(&lsm, (100..1_000).step_by(5), remove);
     assert!(lsm.tree.reclaim().unwrap());
     assert_eq!(lsm.stats().compactions, 0);
+}
+
+#[test]
+fn a_little_expired_data_is_left_to_the_strategy() {
+    let dir = folder();
+    let lsm = open(dir.path(), Options { inline: true, ..options() });
+    let expiring = |key: Bytes| {
+        let expires_s = if key[..] < b"key0010"[..] { 2_000 } else { 3_000 };
+        Write::PutUntil { key, value: vec![7; 2_000].into(), expires_s }
+    };
+    write(&lsm, 0..200, expiring);
+    lsm.flush().unwrap();
+    for (up_to_s, left) in [(2_000, 200), (3_000, 0)] {
+        lsm.expire(up_to_s);
+        assert!(lsm.tree.reclaim().unwrap());
+        assert_eq!(everything(&lsm).len(), left);
+    }
+}
+
+#[test]
+fn a_range_between_the_samples_of_one_search_is_found_by_a_later_one() {
+    let dir = folder();
+    let lsm = open(dir.path(), Options { inline: true, memtable_bytes: 4_000, ..options() });
+    write(&lsm, 0..400, |key| put(key, [7; 2_000]));
+    lsm.flush().unwrap();
+    let full = used_bytes(&lsm);
+    write(&lsm, 106..108, remove);
+    let is_found = |_| lsm.tree.reclaim().unwrap() && used_bytes(&lsm) < full - 3_000;
+    assert!(matches!((0..20).position(is_found), Some(1..)));
 }
 
 #[test]
