@@ -12,6 +12,7 @@ use quorate_storage::bounds;
 use quorate_storage::{Peek, Show, Stats};
 use std::ops::{Bound, ControlFlow};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 impl SuperVersion {
     /// The newest entry of a key in the memtables.
@@ -81,6 +82,8 @@ pub struct Reader {
     records: RecordCache,
     /// Shared by the record cache and the filters.
     records_bytes: u64,
+    /// Whether the warning that the filters exceed this is in force.
+    pub(super) has_warned: AtomicBool,
     reads: Counter,
     bloom_negatives: Counter,
     bloom_false_positives: Counter,
@@ -93,6 +96,7 @@ impl Reader {
             cache: Arc::new(BlockCache::new(cache_bytes / BLOCKS_PART, block_bytes)),
             records: RecordCache::new(records_bytes),
             records_bytes,
+            has_warned: AtomicBool::new(false),
             reads: Counter::default(),
             bloom_negatives: Counter::default(),
             bloom_false_positives: Counter::default(),
@@ -101,7 +105,19 @@ impl Reader {
 
     /// Takes the memory of filters and pinned indexes out of the record cache.
     pub fn tables_changed(&self, versions: &VersionSet) {
-        self.records.limit(self.records_bytes.saturating_sub(versions.table_memory_bytes()));
+        let (needed, room) = (versions.table_memory_bytes(), self.records_bytes);
+        self.records.limit(room.saturating_sub(needed));
+        // The margin keeps a store near the limit from warning after every flush.
+        if needed < room - room / 8 {
+            self.has_warned.store(false, Relaxed);
+        } else if room > 0 && needed > room && !self.has_warned.swap(true, Relaxed) {
+            tracing::warn!(
+                filters_mib = needed >> 20,
+                room_mib = room >> 20,
+                "the Bloom filters exceed the cache: no records are cached, and memory grows with \
+                 the keys; raise `limits.memory_mib` or `cache_mib`, or lower `bloom_bits`"
+            );
+        }
     }
 
     /// Reads a key without waiting for the disk.

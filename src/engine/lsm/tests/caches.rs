@@ -44,3 +44,19 @@ fn a_peek_checks_cached_pages_and_leaves_a_faulty_disk_to_the_readers() {
     file.write_at(b"?", 4).unwrap();
     assert_eq!(matches!(lsm.peek(b"a"), Err(EngineError::Corrupt { .. })), is_supported);
 }
+
+#[test]
+fn filters_that_exceed_the_cache_are_warned_of_until_they_fit_again() {
+    let dir = folder();
+    let options =
+        Options { inline: true, cache_bytes: 4_000, memtable_bytes: 1 << 30, ..options() };
+    let lsm = open_with(options, dir.path(), Box::new(Idle)).unwrap();
+    let warns_after = |batch: Vec<Write>| {
+        lsm.commit(batch).and_then(|()| lsm.compact()).unwrap();
+        lsm.tree.reader.has_warned.load(Relaxed)
+    };
+    let keys = |count: u32| (0..count).map(u32::to_be_bytes);
+    assert!(!warns_after(keys(100).map(|key| put(key, "")).collect()));
+    assert!(warns_after(keys(3_000).map(|key| put(key, "")).collect()));
+    assert!(!warns_after(keys(2_900).map(remove).collect()));
+}
