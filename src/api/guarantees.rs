@@ -293,7 +293,7 @@ mod tests {
             (found.reads, found.copies, found.write_levels()),
             (Reads::Fresh, 1, &[All][..])
         );
-        assert!(found.why_unusable().unwrap().contains("`r` is 2;"));
+        assert!(found.why_unusable().unwrap().contains("`r` is two;"));
     }
 
     #[test]

@@ -184,7 +184,7 @@ fn default_levels_above_the_remaining_factor_act_as_all() {
     cluster.restart(1);
     for key in ["k", "two:k"] {
         must(&cluster, &format!("put {key} v"));
-        assert_eq!(cluster.request(1, "GET", &format!("/v1/kv/{key}"), &[], b"").text(), "v");
+        assert_eq!(cluster.request(1, "GET", &format!("/v1/kv/{key}?raw"), &[], b"").text(), "v");
     }
     assert_eq!(cluster.request(1, "GET", "/v1/kv/k?r=2", &[], b"").status, 400);
     join(&mut cluster, 3, "east");
