@@ -40,13 +40,17 @@ impl Epochs {
         let Some(news) = told.recoveries().strip_prefix(self.recoveries()) else {
             return Descent::Foreign;
         };
-        let (Some(first), own) = (news.first(), view.settings.id) else { return Descent::Common };
+        // A lost node with an empty disk may have started from a state that has given it up.
+        let own = view.settings.id;
+        let is_lost = told.recoveries().iter().any(|it| it.lost.contains(&own));
+        let Some(first) = news.first() else {
+            return if is_lost { Descent::Fences } else { Descent::Common };
+        };
         let ids = self.agreement().zip(told.agreement.as_ref());
         if ids.is_some_and(|(ours, theirs)| ours.id != theirs.id) {
             return Descent::Foreign;
         }
         let is_known = told.members.has(own) || told.members.removed.contains(&own);
-        let is_lost = news.iter().any(|it| it.lost.contains(&own));
         if is_lost || !is_known || view.epoch() >= first.epoch {
             Descent::Fences
         } else {
