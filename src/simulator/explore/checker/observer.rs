@@ -76,6 +76,7 @@ impl Checker {
 impl Observer for Checker {
     fn on_request(&mut self, world: &World, sent: &SentRequest) -> Result<(), String> {
         self.follow_files(world);
+        self.note_fences(world);
         self.request_sent(world, sent);
         Ok(())
     }

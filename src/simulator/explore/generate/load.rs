@@ -23,7 +23,9 @@ impl Generator {
         let (node, from) = (self.node(), self.pick(&["", "", "", "k1"]));
         let request = ClientRequest::new(node, from, Operation::Scan(Box::new(scan)));
         let (level, retries) = (self.level(), self.pick(&[0, 2]));
-        let timeout_ms = self.chance(5).then(|| self.pick(&[50, 500, 5_000]));
+        // A partial scan never fails. With pages of one round it crawls through 16,384 slots.
+        let shortest_ms = if prefix == "k" { 500 } else { 50 };
+        let timeout_ms = self.chance(5).then(|| self.pick(&[shortest_ms, 500, 5_000]));
         let background = true;
         self.add(Statement::Request(ClientRequest {
             level,
