@@ -11,6 +11,7 @@ pub fn repair(choice: &Choice<Repair>) {
     what_differs_in_shared_ranges_is_found_and_nothing_else(choice);
     differences_that_last_do_not_hide_others(choice);
     damaged_messages_are_ignored(choice);
+    an_exported_range_compares_as_before(choice);
 }
 
 /// Three ranges. Two of them are shared with the peer.
@@ -117,6 +118,39 @@ fn damaged_messages_are_ignored(choice: &Choice<Repair>) {
     let _ = one.compare(&SHARED, Some(&[0xff; 64]));
     let _ = one.compare(&[], Some(&message));
     let _ = one.compare(&[], None);
+}
+
+fn an_exported_range_compares_as_before(choice: &Choice<Repair>) {
+    let name = choice.name();
+    for steps in [0, 1] {
+        let build = |ranges: &[TokenRange]| choice.build().refined(ranges, steps);
+        let Some((mut one, mut other)) = build(&ranges()).zip(build(&ranges())) else { return };
+        fill(one.as_mut(), &records(5_000));
+        fill(other.as_mut(), &records(77));
+        for at in SHARED {
+            let Some(mut alone) = build(&ranges()[at..=at]) else { panic!("{name} has a summary") };
+            fill(alone.as_mut(), &records(5_000));
+            let Some(state) = alone.export(0) else { return };
+            assert!(other.import(at, &state), "{name} refuses its own export");
+            let _ = alone.import(0, &state[..state.len() / 2]);
+        }
+        assert_eq!(compare([one.as_ref(), other.as_ref()]).0, [], "{name}");
+    }
+}
+
+#[test]
+fn a_merkle_tree_wants_the_depth_at_which_leaves_have_few_keys() {
+    let wanted = |keys_per_leaf: u64, steps, count| {
+        let given = [("depth".into(), 2.into()), ("keys_per_leaf".into(), keys_per_leaf.into())];
+        let merkle = Choice::<Repair>::new("merkle", given.into_iter().collect());
+        let all = [TokenRange { start: Token(0), end: Token(u64::MAX) }];
+        let tree = merkle.expect("it is built in").build().refined(&all, steps);
+        let mut tree = tree.expect("it has a summary");
+        fill(tree.as_mut(), &records(count));
+        tree.wanted_steps()
+    };
+    assert_eq!([40, 41, 640, 641].map(|count| wanted(10, 0, count)), [0, 1, 1, 2]);
+    assert_eq!([wanted(10, 1, 641), wanted(0, 0, 641)], [1, 0]);
 }
 
 /// The published figures for a tree of depth 15: 992, 54,200 and 1,350,000 bytes to find 1, 100 and

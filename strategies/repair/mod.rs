@@ -17,6 +17,7 @@
 //! * If records differ, a comparison ends with ranges that contain some of them.
 //! * Differences that last do not hide others from later comparisons.
 //! * A damaged message is ignored.
+//! * A range that is exported, and imported among other ranges, compares as before.
 
 mod merkle;
 mod none;
@@ -31,6 +32,11 @@ pub trait Repairer: Send + Sync {
     /// not compare its records.
     fn summary(&self, ranges: &[TokenRange]) -> Option<Box<dyn Summary>>;
 
+    /// The same, finer by so many steps. All owners use the same number.
+    fn refined(&self, ranges: &[TokenRange], _steps: u8) -> Option<Box<dyn Summary>> {
+        self.summary(ranges)
+    }
+
     /// The time between two comparisons that a node begins, in milliseconds.
     fn interval_ms(&self) -> u64;
 }
@@ -44,6 +50,23 @@ pub trait Summary: Send {
     /// Compares the own records with those of a peer. `shared`: which of the own ranges both have,
     /// by their positions, ascending. `message` is what the peer has sent, or None to begin.
     fn compare(&self, shared: &[usize], message: Option<&[u8]>) -> Comparison;
+
+    /// The state of the range at this position. It must depend only on the range's bounds and
+    /// records. Without it, a node reads all its records again after each restart and each move.
+    fn export(&self, _range: usize) -> Option<Vec<u8>> {
+        None
+    }
+
+    /// Replaces the state of a range with one that was exported for the same bounds and settings.
+    /// False: it does not fit, and nothing has changed.
+    fn import(&mut self, _range: usize, _state: &[u8]) -> bool {
+        false
+    }
+
+    /// How many further steps of [`Repairer::refined`] would suit its number of records.
+    fn wanted_steps(&self) -> u8 {
+        0
+    }
 }
 
 /// What to do after one step of a comparison. The default: the records are equal.
