@@ -28,6 +28,7 @@ mod installed;
 mod keyspaces;
 mod large_records;
 mod linearizable;
+mod maintenance;
 mod manual;
 mod members;
 mod node_faults;

@@ -10,6 +10,7 @@
 use crate::atomic::ATOMICS;
 use crate::factor::Factor;
 use crate::guarantees::Defaults;
+use crate::jobs::Progress;
 use crate::keyspace::{Creation, Dropping, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Purge};
 use crate::order::Order;
 use crate::recovery::{RECOVERY, Recovery};
@@ -30,12 +31,17 @@ pub const PARTIAL_SCANS: &str = "partial_scans";
 /// Replicas per data centre, their consistency levels, and changes of the replication factor.
 pub const REPLICATION: &str = "replication";
 
+/// The removal of linearizable tombstones, Merkle trees that grow with the data, and streaming with
+/// several pages in flight.
+pub const MAINTENANCE: &str = "maintenance";
+
 /// The features of this release. A name is never removed.
 pub const FEATURES: &[&str] = &[
     ATOMICS,
     CLUSTER_STATE,
     KEYSPACE_CHANGES,
     KEYSPACES,
+    MAINTENANCE,
     PARTIAL_SCANS,
     RECOVERY,
     REPLICATION,
@@ -107,6 +113,9 @@ pub struct NodeInfo {
     /// The cluster has recovered without it, so it serves nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_fenced: bool,
+    /// Its background jobs that have run for a second or more.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<Progress>,
     /// The prefixes for which the caller has the role `admin`. None: it needs no role.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub admin_prefixes: Option<Vec<String>>,
@@ -123,6 +132,7 @@ impl NodeInfo {
             is_purging: false,
             is_rebuilding: false,
             is_fenced: false,
+            jobs: Vec::new(),
             admin_prefixes: None,
         }
     }
@@ -241,6 +251,13 @@ pub struct Agreement {
     /// All recoveries, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub recoveries: Vec<Recovery>,
+    /// By how many steps the summaries of the repair strategy are finer than its settings say.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub refinement: u8,
+}
+
+fn is_zero(number: &u8) -> bool {
+    *number == 0
 }
 
 impl Agreement {
@@ -258,6 +275,7 @@ impl Agreement {
             purges: Vec::new(),
             retired: Vec::new(),
             recoveries: Vec::new(),
+            refinement: 0,
         }
     }
 

@@ -5,8 +5,10 @@
 //! does not know.
 
 use crate::cluster::{Features, Hello};
+use crate::factor::Factor;
 use crate::{Ballot, Message};
 use bytes::Bytes;
+use quorate_strategies::Member;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -79,6 +81,8 @@ extensions! {
     Fenced(FenceProgress) = b"fenced ", Control;
     /// Sent to all survivors of a recovery.
     Vote(Vote) = b"vote ", Write;
+    /// Sent to all members before a change that moves ranges is proposed.
+    Intent(Intent) = b"intent ", Other;
 }
 
 /// Splits an envelope. A prefix is lower-case letters and `_`, followed by a space.
@@ -176,6 +180,21 @@ pub struct Vote {
 impl Vote {
     pub fn new(id: u64, epoch: u64, ballot: Ballot, record: Option<Vec<u8>>) -> Self {
         Vote { id, epoch, ballot: (ballot.number, ballot.actor), record }
+    }
+}
+
+/// The members and the replication factor of a coming epoch. The receiver may compute their
+/// placement ahead.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Intent {
+    pub members: Vec<Member>,
+    pub factor: Factor,
+}
+
+impl Intent {
+    pub fn new(members: Vec<Member>, factor: Factor) -> Self {
+        Intent { members, factor }
     }
 }
 

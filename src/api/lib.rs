@@ -31,6 +31,7 @@ pub mod cluster;
 pub mod extension;
 pub mod factor;
 pub mod guarantees;
+pub mod jobs;
 pub mod keyspace;
 mod level;
 pub mod order;

@@ -10,8 +10,8 @@ use std::process::ExitCode;
 
 /// Rewrite the nodes' data without deleted and overwritten values, one node at a time
 ///
-/// Each node needs free space for a copy of its live data. Tombstones and expired values stay until
-/// their grace period has passed.
+/// `lsm` needs free space for a few tables, and the other engines for a copy of their live data.
+/// Tombstones and expired values stay until their grace period has passed.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The nodes to compact, e.g. n3 [default: all]

@@ -4,6 +4,7 @@ use super::access::{ClusterArgs, node_id};
 use super::text::TextTable;
 use super::{COULD_NOT_RUN, FAILED, print_result, say};
 use quorate_api::cluster::{CLUSTER_STATE, FEATURES, Features, InactiveFeature};
+use quorate_api::jobs::Progress;
 use quorate_client::{Client, ClientError, Descriptions, Options};
 use quorate_strategies::NodeId;
 use quorate_wire::{MemberStatus, StatusReply};
@@ -29,6 +30,7 @@ struct Activation {
     active: Features,
     inactive: Vec<InactiveFeature>,
     warnings: Vec<String>,
+    jobs: Vec<(NodeId, Progress)>,
     /// No node that answers has a cluster.
     is_seeking: bool,
 }
@@ -40,12 +42,14 @@ impl Activation {
             .nodes
             .iter()
             .filter_map(|(id, it)| Some((id, it.as_ref().ok()?.hello.node.as_ref()?)));
+        let jobs = nodes.clone().flat_map(|(id, of)| of.jobs.iter().map(|it| (*id, it.clone())));
         let warnings =
             nodes.flat_map(|(id, of)| of.warnings.iter().map(move |it| format!("{id} {it}")));
         let mut hellos = all.nodes.iter().flat_map(|it| &it.1).map(|it| &it.hello);
         Activation {
             is_seeking: hellos.all(|it| it.node.as_ref().is_some_and(|it| it.is_seeking)),
             warnings: warnings.collect(),
+            jobs: jobs.collect(),
             cluster_id: agreement.map(|it| it.id),
             active: agreement.map(|it| it.features.clone()).unwrap_or_default(),
             inactive: FEATURES.iter().filter_map(|it| all.require(it).err()).collect(),
@@ -166,7 +170,8 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
     let inactive = activation.inactive.iter().filter(|_| !activation.is_seeking);
     let inactive = inactive.map(|it| format!("\n{it}\n"));
     let warnings = activation.warnings.iter().map(|it| format!("\nwarning: {it}\n"));
-    let problems: String = problems.chain(stuck).chain(inactive).chain(warnings).collect();
+    let problems = jobs(&activation.jobs).into_iter().chain(problems).chain(stuck);
+    let problems: String = problems.chain(inactive).chain(warnings).collect();
     format!(
         "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\n\
          {table}{problems}\n\
@@ -188,6 +193,21 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
         list(&activation.active),
         hot_keys(view),
     )
+}
+
+/// The background jobs that are running, if there are any.
+fn jobs(all: &[(NodeId, Progress)]) -> Option<String> {
+    let mut table = TextTable::plain(&["node", "job", "done", "time left"], &[2, 3]);
+    for (id, it) in all {
+        let left = it.left_s.map_or("?".to_string(), |seconds| match seconds {
+            ..120 => format!("{seconds} s"),
+            120..7_200 => format!("{} min", seconds / 60),
+            _ => format!("{:.1} h", seconds as f64 / 3_600.0),
+        });
+        let done = format!("{:.0} %", (100.0 * it.done).floor());
+        table.row(vec![id.to_string(), it.job.escape_debug().to_string(), done, left]);
+    }
+    (!all.is_empty()).then(|| format!("\n{table}"))
 }
 
 /// What the clients of the asked node want most. Empty where no key stands out.
@@ -239,7 +259,9 @@ pub(super) fn plain(strategy: &str) -> String {
 fn as_json(view: &StatusReply, answers: &Answers, activation: &Activation) -> Value {
     let members = view.members.iter().map(|member| {
         let own = own(answers, member.id);
+        let jobs = activation.jobs.iter().filter(|it| it.0.0 == member.id).map(|it| &it.1);
         json!({
+            "jobs": Vec::from_iter(jobs),
             "id": member.id,
             "grpc": member.grpc,
             "http": member.http,

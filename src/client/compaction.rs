@@ -14,7 +14,7 @@ impl Client {
     /// done. If the node is already doing so, this waits for it.
     ///
     /// # Errors
-    /// If the node is unreachable, restarts meanwhile, or lacks space for a copy of its live data.
+    /// If the node is unreachable, restarts meanwhile, or lacks space for the new files.
     pub async fn compact(&self, node: NodeId) -> Result<CompactionReport, ClientError> {
         let routing = self.shared.routing.load_full();
         let known = Vec::from_iter(routing.nodes.iter().map(|it| it.id.to_string())).join(", ");

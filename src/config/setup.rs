@@ -62,13 +62,37 @@ pub struct ReplicationExtras {}
 pub struct StrategiesExtras {}
 
 /// More fields of `cluster.timing`.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
-pub struct TimingExtras {}
+pub struct TimingExtras {
+    /// Time in which the periodic scrub reads all records of a node once. 0 turns it off.
+    #[serde(skip_serializing_if = "is_a_week")]
+    #[schemars(range(min = 0, max = 1_000_000_000), extend("default" = WEEK_S))]
+    pub scrub_interval_s: u32,
+}
+
+const WEEK_S: u32 = 7 * 86_400;
+
+/// Earlier releases refuse a file that has the field.
+fn is_a_week(seconds: &u32) -> bool {
+    *seconds == WEEK_S
+}
+
+impl Default for TimingExtras {
+    fn default() -> Self {
+        TimingExtras { scrub_interval_s: WEEK_S }
+    }
+}
 
 /// More fields of `cluster.limits`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
-pub struct LimitsExtras {}
+pub struct LimitsExtras {
+    /// Rate limit for what all background jobs of a node read together. Each record counts 256
+    /// bytes more than it has. Default: 64 MiB/s, or 1.25 times `stream_kib_per_s` if that is more.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 100_000_000))]
+    pub background_kib_per_s: Option<u64>,
+}

@@ -33,8 +33,8 @@ pub mod message {
     pub use quorate_api::{
         Ballot, Digest, EMBEDDED_JSON, Failure, Header, KeyRequest, LastHeard, Level, MemberState,
         Message, Operation, Outcome, READ_ONLY, Refused, Reply, Request, RequestId, UnknownLevel,
-        atomic, cluster, extension, factor, guarantees, keyspace, order, recovery, room, scan,
-        spread, token, ttl,
+        atomic, cluster, extension, factor, guarantees, jobs, keyspace, order, recovery, room,
+        scan, spread, token, ttl,
     };
 
     #[deprecated(note = "use `LastHeard`")]
@@ -47,8 +47,8 @@ pub mod node {
     pub use quorate_protocol::{
         Address, BadSettings, Boot, Branch, CLOCK_AHEAD, ClientTag, Counters, DelayHistogram,
         Delays, Effect, Event, HAS_LEFT, Health, Histogram, InFlight, Input, MemberChange,
-        MemberStatus, Node, Now, Outcomes, Routing, Settings, Setup, Space, Status, Ticket, Timer,
-        cursor, keeps_copies, next_actor, storage, topology,
+        MemberStatus, Node, Now, Outcomes, Placed, Placing, Routing, Settings, Setup, Space,
+        Status, Ticket, Timer, cursor, keeps_copies, next_actor, storage, topology,
     };
 
     #[deprecated(note = "use `Health`")]

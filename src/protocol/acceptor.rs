@@ -53,6 +53,17 @@ pub fn has_forgotten(record: &Record) -> bool {
     versions(record).len() >= VERSIONS * VERSION_BYTES
 }
 
+/// The record of the owner that has accepted the value, if this is a copy of it.
+pub fn as_vote(record: Record) -> Record {
+    let (promised, accepted) = ballots(&record);
+    with_ballots(promised, accepted, record, false)
+}
+
+/// False for a tombstone, and for a mere promise.
+pub fn has_value(record: &Record) -> bool {
+    record.first().is_some_and(|it| it.payload.is_some())
+}
+
 /// When the accepted value expires. None: never, or there is no value.
 pub fn expires_at_ms(record: &Record) -> Option<u64> {
     record.first()?.payload?.expires_at_ms

@@ -76,8 +76,8 @@ impl Audit {
                     self.loading.insert(*ticket, key.clone());
                 }
                 Effect::Remove { key, .. } if storage::is_record(key) => {
-                    self.ballots.remove(key);
-                    self.loading.retain(|_, it| it != key);
+                    // A read may still load the old record, until the removal is committed.
+                    self.ballots.insert(key.clone(), Default::default());
                 }
                 _ => {}
             }

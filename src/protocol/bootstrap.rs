@@ -13,8 +13,8 @@
 //! It reads at most `limits.stream_kib_per_s`. After each page it saves how far it has come, and
 //! after a crash it goes on from there. It begins again only in an epoch that moves ranges.
 //!
-//! With replicas per data centre, or for another factor, the sources follow each other, local ones
-//! first. Each is told what this node has by then, and sends only the rest.
+//! The sources follow each other, local ones first. Each is told what this node has by then, and
+//! sends only the rest. So a record travels once, although several owners are read.
 //!
 //! # Invariants
 //!
@@ -42,10 +42,9 @@
 //! * A node that leaves counts as lost when most of the others have not heard it for 30 s. Writes
 //!   that only it has, as with W = 1, are lost with it. With force it is lost once it is down, or
 //!   has not answered for as long.
-//! * Peers read all their records and send those that match. Reading by token range would be less
-//!   work where a cluster has many more nodes than copies.
 
 mod intake;
+mod source;
 
 pub(crate) use intake::{Intake, Next};
 
@@ -56,22 +55,13 @@ use super::routing::{Group, Routing};
 use super::storage::SYSTEM_PREFIX;
 use super::{Effect, Now, Settings, Ticket, storage};
 use bytes::Bytes;
-use quorate_api::Message;
 use quorate_api::guarantees::Guarantees;
 use quorate_strategies::NodeId;
+use source::{PATIENCE_MAX_US, Source};
 use std::collections::BTreeSet;
-
-/// How long a peer has to answer before it is asked again, at first and at most.
-const PATIENCE_US: u64 = 200_000;
-const PATIENCE_MAX_US: u64 = 1_000_000;
-/// On top of that comes the time of its last page, but no more than a link of 1 Mbit/s needs.
-const SLOWEST_BYTE_US: u64 = 8;
 
 /// A node that leaves, and was down for as long, is not waited for.
 pub(super) const LOST_US: u64 = 30_000_000;
-
-/// After so many questions without an answer, the next source goes ahead.
-const SILENT_AFTER: u64 = 3;
 
 /// The pause after a record that could not be stored.
 const AGAIN_US: u64 = 5_000_000;
@@ -115,8 +105,6 @@ pub(super) struct Bootstrap {
     reads_all: bool,
     /// Any number of leaving owners may be lost.
     is_forced: bool,
-    /// Sources send only what this node lacks.
-    is_sparing: bool,
     sources: Vec<Source>,
     /// When reading begins.
     begins_us: u64,
@@ -126,61 +114,10 @@ pub(super) struct Bootstrap {
     has_failed: bool,
     /// When the throttle allows the next question.
     next_us: u64,
-    /// Whether records have come since the progress was saved.
-    pub has_news: bool,
-}
-
-struct Source {
-    id: NodeId,
-    after: Bytes,
-    /// The open question, and when to ask it again.
-    open: Option<(u64, u64)>,
-    /// It was asked before reading began, so its answer may lack writes.
-    is_early: bool,
-    patience_us: u64,
-    /// When the open question was first asked, and how long the last page took. Each repeat brings
-    /// the whole page again.
-    asked_us: u64,
-    page_us: u64,
-    /// For how long this node's clock has stood still since it was asked.
-    frozen_us: i64,
-    /// How often it was asked since its last answer.
-    unanswered: u64,
-    /// It has sent all that it holds.
-    is_read: bool,
-    /// Since when it is down and leaves the cluster.
-    lost_since_us: Option<u64>,
-    /// It was so already when the change was asked for.
-    was_lost: bool,
-    /// It has been down for long, and will never answer.
-    is_gone: bool,
-    /// It still has to read its own data. None: it has not answered yet.
-    is_new: Option<bool>,
-}
-
-impl Source {
-    fn new(id: NodeId) -> Source {
-        Source {
-            id,
-            after: storage::all_records().0,
-            open: None,
-            is_early: false,
-            patience_us: PATIENCE_US,
-            asked_us: 0,
-            page_us: 0,
-            frozen_us: 0,
-            unanswered: 0,
-            is_read: false,
-            lost_since_us: None,
-            was_lost: false,
-            is_gone: false,
-            is_new: None,
-        }
-    }
-
-    fn rewind(&mut self) {
-        (self.after, self.open, self.is_read) = (storage::all_records().0, None, false);
-    }
+    /// Whether records have come since the last questions.
+    has_news: bool,
+    /// Whether the saved progress is out of date.
+    has_moved: bool,
 }
 
 impl Bootstrap {
@@ -220,9 +157,7 @@ impl Bootstrap {
         let can_answer = |id: &NodeId| *id != own && !settings.removed.contains(id);
         let others = groups.iter().flat_map(|it| &it.before).copied().filter(can_answer);
         let mut sources = Vec::from_iter(BTreeSet::from_iter(others).into_iter().map(Source::new));
-        let is_sparing =
-            settings.replication.is_per_center() || settings.replication.next_factor.is_some();
-        sources.sort_by_key(|it| is_sparing && !routing.locations.are_together(it.id, own));
+        sources.sort_by_key(|it| !routing.locations.are_together(it.id, own));
         let ranges = groups.into_iter().map(|it| Range::new(it, routing, settings, kept)).collect();
         let reads_all = settings.replication.sloppy;
         let (is_new, begins_us, asked, has_failed) = (false, 0, now.wall_us, false);
@@ -233,13 +168,13 @@ impl Bootstrap {
             epoch_check: EpochCheck::default(),
             reads_all,
             is_forced: settings.lost.is_forced,
-            is_sparing,
             sources,
             begins_us,
             asked,
             has_failed,
             next_us: 0,
             has_news: false,
+            has_moved: false,
         }
     }
 
@@ -256,13 +191,7 @@ impl Bootstrap {
 
     /// Makes the open questions older.
     pub fn age(&mut self, by_us: i64) {
-        self.sources.iter_mut().for_each(|it| it.frozen_us = it.frozen_us.saturating_add(by_us));
-    }
-
-    /// A record could not be stored. All is read again, until it is smaller or the disk readable.
-    pub fn start_over(&mut self, now: Now) {
-        self.sources.iter_mut().for_each(Source::rewind);
-        (self.next_us, self.has_news) = (now.mono_us + AGAIN_US, true);
+        self.sources.iter_mut().for_each(|it| it.age(by_us));
     }
 
     /// A member of the committee is in this epoch. Until enough are, pages were stored in part.
@@ -270,7 +199,7 @@ impl Bootstrap {
         let was_in_part = self.epoch_check.allows_reading() && !self.epoch_check.is_passed();
         self.epoch_check.answered(from, id, answer);
         if was_in_part && self.epoch_check.is_passed() {
-            self.sources.iter_mut().for_each(Source::rewind);
+            self.sources.iter_mut().for_each(|it| it.move_to(storage::all_records().0));
         }
     }
 
@@ -312,8 +241,7 @@ impl Bootstrap {
         };
         let unread = || others().filter(|source| !source.is_read);
         // It alone may have a write of a lower level than W.
-        let answers = |it: &Source| it.is_new == Some(false) && it.patience_us < PATIENCE_MAX_US;
-        if self.is_new && unread().any(answers) {
+        if self.is_new && unread().any(Source::is_worth_waiting_for) {
             return false;
         }
         if !overlap.may_hide_a_write(is_missing) && !self.reads_all {
@@ -345,53 +273,42 @@ impl Bootstrap {
         self.is_new && (!self.epoch_check.is_passed() || owned.any(|it| !self.is_complete(it)))
     }
 
-    /// Asks every source that owes no answer. Before reading begins each is asked once, to see
-    /// whether it answers. All records that have come must be durable. Returns the questions for
-    /// which this node reads its own records first.
-    pub fn ask(&mut self, now: Now, epoch: u64, out: &mut Vec<Effect>) -> Vec<Page> {
-        if std::mem::take(&mut self.has_news) && self.epoch_check.is_passed() {
-            let whole = self.sources.iter().filter(|source| source.is_new == Some(false));
+    /// How far the slowest source is that answers.
+    pub fn progress(&self) -> f64 {
+        let slowest = |counts: fn(&Source) -> bool| {
+            self.sources.iter().filter(|it| !it.is_read && counts(it)).map(|it| &it.after).min()
+        };
+        let after = slowest(|it| !it.is_silent()).or_else(|| slowest(|_| true));
+        after.map_or(1.0, |it| storage::share_before(it))
+    }
+
+    /// Saves the progress, and repeats the questions for the epoch.
+    fn tend(&mut self, now: Now, epoch: u64, out: &mut Vec<Effect>) {
+        if std::mem::take(&mut self.has_moved) && self.epoch_check.is_passed() {
+            let whole = self.sources.iter().filter(|source| source.is_new != Some(true));
             let progress: Progress = (epoch, whole.map(|it| (it.id, it.after.to_vec())).collect());
             let record = serde_json::to_vec(&progress).unwrap_or_default();
             out.push(Effect::note(storage::STREAMED, record.into()));
         }
         self.epoch_check.ask(now, epoch, out);
+    }
+
+    /// The pages to ask for now. If sources `spare` what this node has, none overtakes an earlier
+    /// one, unless that is silent.
+    fn ask(&mut self, now: Now, spare: bool) -> Vec<Page> {
         if now.mono_us < self.next_us {
             return Vec::new();
         }
+        self.has_news = false;
         let begins = now.mono_us >= self.begins_us && self.epoch_check.allows_reading();
         let (mut pages, mut frontier) = (Vec::new(), None::<Bytes>);
         for source in self.sources.iter_mut().filter(|source| !source.is_read) {
-            // It does not overtake an earlier source, unless that one is silent.
-            let through = frontier.clone();
-            if through.as_ref().is_some_and(|it| *it <= source.after) {
-                continue;
-            }
-            if self.is_sparing && begins && source.unanswered < SILENT_AFTER {
-                frontier = Some(source.after.clone());
-            }
-            if begins && source.is_early {
-                source.open = None;
-            }
-            source.is_early = !begins;
-            let waits = source.open.is_some_and(|(_, again_us)| now.mono_us < again_us);
-            if waits || (!begins && source.is_new.is_some()) {
-                continue;
-            }
-            let id = source.open.map_or(self.asked + 1, |(id, _)| id);
-            self.asked = self.asked.max(id);
-            if source.open.is_none() {
-                (source.asked_us, source.frozen_us) = (now.mono_us, 0);
-            }
-            source.open = Some((id, now.mono_us + source.patience_us + 2 * source.page_us));
-            source.patience_us = (2 * source.patience_us).min(PATIENCE_MAX_US);
-            source.unanswered += 1;
-            let (after, only_gained) = (source.after.clone(), !self.is_new);
-            if self.is_sparing {
-                pages.push(Page { peer: source.id, id, after, through, only_gained });
-            } else {
-                let message = Message::Fetch { id, epoch, after, only_gained };
-                out.push(Effect::Send { to: source.id, message });
+            let (peer, only_gained) = (source.id, !self.is_new);
+            let asked = source.ask(now.mono_us, begins, frontier.as_ref(), &mut self.asked);
+            let page = |(id, after, through)| Page { peer, id, after, through, only_gained };
+            pages.extend(asked.into_iter().map(page));
+            if spare && begins && !source.is_silent() {
+                frontier = frontier.into_iter().chain([source.after.clone()]).min();
             }
         }
         pages
@@ -401,18 +318,18 @@ impl Bootstrap {
     pub fn resume(&mut self, epoch: u64, saved: &[u8]) {
         let saved = serde_json::from_slice::<Progress>(saved).ok().filter(|it| it.0 == epoch);
         for (id, after) in saved.into_iter().flat_map(|(_, sources)| sources) {
-            if let Some(source) = self.sources.iter_mut().find(|it| it.id == id && it.after < after)
-            {
-                (source.after, source.open) = (after.into(), None);
+            if let Some(source) = self.source(id).filter(|it| it.after < after && !it.is_read) {
+                source.move_to(after.into());
             }
         }
     }
 
+    fn source(&mut self, id: NodeId) -> Option<&mut Source> {
+        self.sources.iter_mut().find(|source| source.id == id)
+    }
+
     /// Records have come. The next ones must wait for as long as these take at the allowed rate.
-    fn received(&mut self, now: Now, from: NodeId, bytes: usize, settings: &Settings) {
-        if let Some(source) = self.sources.iter_mut().find(|source| source.id == from) {
-            source.page_us = (now.mono_us - source.asked_us).min(bytes as u64 * SLOWEST_BYTE_US);
-        }
+    fn received(&mut self, now: Now, bytes: usize, settings: &Settings) {
         // An idle node wakes up only for its judgements, and must make up for that.
         let slept_us = u64::from(settings.timing.judged_every_ms()) * 1_000;
         let take_us = bytes as u64 * 1_000_000 / (settings.limits.stream_kib_per_s << 10);
@@ -420,27 +337,26 @@ impl Bootstrap {
         self.has_news |= bytes > 0;
     }
 
-    /// Notes an answer. False: its records are not to be taken. None are from before `oldest_us`.
-    pub fn answered(
-        &mut self,
-        (from, id): (NodeId, u64),
-        next: Option<Bytes>,
-        is_new: bool,
-        oldest_us: i64,
-    ) -> bool {
-        let source = self.sources.iter_mut().find(|source| source.id == from);
-        let Some(source) = source.filter(|it| it.open.is_some_and(|(open, _)| open == id)) else {
-            return false;
-        };
-        (source.open, source.patience_us, source.unanswered) = (None, PATIENCE_US, 0);
-        source.is_new = Some(is_new || source.is_new == Some(true));
-        if source.is_early || source.asked_us as i64 - source.frozen_us < oldest_us {
-            return false;
+    /// The replica has answered for a page. One with a record that it could not store is asked for
+    /// again, until that is smaller or the disk readable. With a `routing`, several are in flight.
+    fn stored(&mut self, now: Now, page: &Storing, routing: Option<&Routing>) {
+        let (own, only_gained) = (self.own, !self.is_new);
+        let Some(source) = self.source(page.from) else { return };
+        let (before, wanted) =
+            (source.after.clone(), |it: &Routing| it.streamed(page.from, own, only_gained));
+        source.stored(page.question, page.has_all, || routing.map(wanted));
+        self.has_moved |= source.after != before;
+        if !page.has_all {
+            self.next_us = now.mono_us + AGAIN_US;
         }
-        match next {
-            Some(after) => source.after = after,
-            None => source.is_read = true,
-        }
-        true
     }
+}
+
+/// A page whose records are being written to this disk.
+struct Storing {
+    from: NodeId,
+    question: u64,
+    /// The records for which the replica has not answered yet.
+    left: usize,
+    has_all: bool,
 }

@@ -4,7 +4,7 @@ use crate::readiness::CLOCK_AHEAD;
 use crate::step_context::StepContext;
 use crate::{acceptor, notes, summary};
 use bytes::Bytes;
-use quorate_api::Failure;
+use quorate_api::{Ballot, Failure, Refused};
 use quorate_strategies::conflict::{Answer, Record, Resolver};
 
 /// `Keyspaces::protocol` finds that of a key.
@@ -31,9 +31,33 @@ impl<'a> KeyProtocol<'a> {
         matches!(self, KeyProtocol::Quorum(_))
     }
 
-    /// Whether a record without a value is removed in the end. A register also holds promises.
-    pub fn is_removable(self) -> bool {
-        matches!(self, KeyProtocol::Quorum(_))
+    /// Whether a record is removed in the end. The value of a register must first expire by Paxos.
+    pub fn ends(self, record: &Record) -> bool {
+        match self {
+            KeyProtocol::Quorum(_) => record.ends_at_ms().is_some(),
+            KeyProtocol::Paxos { is_system } => !is_system && !acceptor::has_value(record),
+        }
+    }
+
+    /// Names the record that all owners have confirmed for removal; 0: none. For a register that is
+    /// its accepted ballot, since the floor keeps any later promise.
+    pub fn mark(self, storage_key: &[u8], record: Option<&Record>) -> u64 {
+        match (self, record) {
+            (KeyProtocol::Quorum(_), Some(record)) => summary::hash(storage_key, record.bytes()),
+            (KeyProtocol::Paxos { .. }, Some(record)) if record.first().is_some() => {
+                let (_, Ballot { number, actor }) = acceptor::ballots(record);
+                summary::hash(storage_key, &[number, actor].map(u64::to_be_bytes).concat())
+            }
+            _ => 0,
+        }
+    }
+
+    /// Refuses a ballot that is not above the floor.
+    pub fn admit(self, ctx: &StepContext, ballot: Ballot) -> Result<(), Refused> {
+        match self {
+            KeyProtocol::Paxos { is_system: true } => Ok(()),
+            _ => ctx.floor.admit(ballot),
+        }
     }
 
     /// Merges the record of another node into that of this one.
@@ -106,7 +130,8 @@ impl<'a> KeyProtocol<'a> {
             KeyProtocol::Quorum(resolver) => {
                 notes::note(ctx, resolver, storage_key, before, record)
             }
-            KeyProtocol::Paxos { .. } => {
+            KeyProtocol::Paxos { is_system: true } => 0,
+            KeyProtocol::Paxos { is_system: false } => {
                 notes::note_register(ctx, storage_key, before, record);
                 0
             }

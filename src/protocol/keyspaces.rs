@@ -109,6 +109,11 @@ impl Keyspaces {
         self.fence = fence;
     }
 
+    /// The prefixes of linearizable keys.
+    pub fn locks(&self) -> &[String] {
+        &self.locks
+    }
+
     pub fn fence(&self) -> Option<&Fence> {
         self.fence.as_ref()
     }

@@ -32,6 +32,7 @@
 //! * `clock`: the hybrid logical clock for versions.
 //! * `peer_clocks`: converts deadlines from a peer's clock to this node's clock.
 //! * `table` and `wheel`: the requests in progress, and their deadlines.
+//! * `jobs`, `tokens` and `walk`: the budget of background jobs, and their scans of some ranges.
 //! * `step_context` and `view`: what a part can use and see of the others.
 //!
 //! # Invariants
@@ -65,15 +66,19 @@ mod acceptor;
 mod audit;
 mod bootstrap;
 mod branch;
+mod cleanup;
 mod clock;
 mod coordinator;
 pub mod cursor;
 mod delays;
 mod deprecated;
+mod dues;
 mod epoch_check;
 mod epochs;
+mod floor;
 pub mod founding;
 mod io;
+mod jobs;
 mod key_protocol;
 mod keyspaces;
 mod locations;
@@ -82,6 +87,7 @@ mod node;
 mod notes;
 mod overlap;
 mod peer_clocks;
+mod placing;
 mod purge;
 mod quorum;
 mod readiness;
@@ -97,8 +103,10 @@ mod suspension;
 mod table;
 #[cfg(test)]
 mod tests;
+mod tokens;
 pub mod topology;
 mod view;
+mod walk;
 mod wheel;
 
 pub use branch::Branch;
@@ -106,6 +114,7 @@ pub use clock::next_actor;
 pub use delays::{DelayHistogram, Delays};
 pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
 pub use node::Node;
+pub use placing::{Placed, Placing};
 pub use readiness::{CLOCK_AHEAD, HAS_LEFT};
 pub use routing::Routing;
 pub use settings::{Address, BadSettings, Boot, Settings, Setup, keeps_copies};

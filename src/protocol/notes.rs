@@ -46,6 +46,13 @@ impl Note {
         Note { due_ms, expires_s, bytes, found: Found::Nothing, since: [0; 2] }
     }
 
+    /// Saves the first note of a record.
+    fn begin(self, ctx: &mut StepContext, place: &[u8]) {
+        ctx.dues.count(self.bytes);
+        ctx.dues.expect(ctx.now.wall_us / 1_000, self.due_ms, 1, self.bytes);
+        self.save(ctx, place);
+    }
+
     pub fn save(self, ctx: &mut StepContext, place: &[u8]) {
         let Note { due_ms, expires_s, bytes, found, .. } = self;
         let (start, us) = (ctx.incarnation, ctx.now.mono_us);
@@ -129,11 +136,11 @@ pub fn note(
         // If each write began the note anew, a busy key would never be pruned.
         let size = |record: &Record| record.context().len().checked_ilog2();
         if long_before.is_none_or(|before| size(before) < size(record)) {
-            Note::after(ctx, 0, record).save(ctx, place);
+            Note::after(ctx, 0, record).begin(ctx, place);
         }
     } else if let Some(end_ms) = ended_ms(ctx, resolver, record) {
         let note = Note::after(ctx, end_ms, record);
-        note.save(ctx, place);
+        note.begin(ctx, place);
         return note.expires_s;
     } else if long_before.is_some() || before.and_then(Record::ends_at_ms).is_some() {
         ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
@@ -141,21 +148,32 @@ pub fn note(
     0
 }
 
-/// Notes when the value of a linearizable key expires. The engine never drops such a record, which
-/// also holds promises.
+/// Since when a register has had no value: the time of its latest promise, or of the expiry. None:
+/// it has a value that stays.
+pub fn register_ended_ms(record: &Record) -> Option<u64> {
+    match acceptor::has_value(record) {
+        true => acceptor::expires_at_ms(record),
+        false => Some((acceptor::ballots(record).0.number >> LOGICAL_BITS) / 1_000),
+    }
+}
+
+/// Notes a register that has no value, or one that expires. The engine never drops such a record,
+/// which also holds promises. A mere promise is nearly always followed by a value, so it gets no
+/// note until a scrub finds it.
 pub fn note_register(
     ctx: &mut StepContext,
     place: &Bytes,
     before: Option<&Record>,
     record: &Record,
 ) {
-    match acceptor::expires_at_ms(record) {
-        same if same == before.and_then(acceptor::expires_at_ms) => {}
-        Some(end_ms) => {
-            let mut note = Note::after(ctx, end_ms, record);
-            note.expires_s = 0;
-            note.save(ctx, place);
-        }
+    let end_ms = |it: &Record| it.first()?.payload.map_or(Some(0), |it| it.expires_at_ms);
+    match end_ms(record) {
+        same if same == before.and_then(end_ms) => {}
+        Some(end_ms) => note_register_anew(ctx, place, end_ms, record),
         None => ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) }),
     }
+}
+
+pub fn note_register_anew(ctx: &mut StepContext, place: &Bytes, end_ms: u64, record: &Record) {
+    Note { expires_s: 0, ..Note::after(ctx, end_ms, record) }.begin(ctx, place);
 }

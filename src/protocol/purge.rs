@@ -13,13 +13,12 @@
 use crate::step_context::StepContext;
 use crate::{Effect, Ticket, storage};
 use bytes::Bytes;
+use quorate_api::jobs::Job;
 use quorate_api::keyspace::Purge;
 
 /// The ticket of all its storage operations. It has one at a time.
 pub(crate) const PURGE: Ticket = 8;
 
-const PAGE_RECORDS: usize = 4_096;
-const PAGE_BYTES: usize = 4 << 20;
 /// The pause after a read has failed.
 const AGAIN_US: u64 = 200_000;
 
@@ -71,17 +70,25 @@ impl Purger {
             self.pass = Some(Pass { purges, after });
         }
         let Some(pass) = self.pass.as_ref().filter(|_| can_write) else { return };
+        if pass.after.is_some() && !ctx.jobs.allows(ctx.now.mono_us) {
+            return;
+        }
         self.is_waiting = true;
         ctx.out.push(match pass.after.clone() {
             Some(after) => {
-                let (until, limit) = (storage::all_tombstones().1, PAGE_RECORDS);
-                Effect::Scan { ticket: PURGE, after, until, limit, bytes: PAGE_BYTES }
+                let (until, (limit, bytes)) = (storage::all_tombstones().1, ctx.jobs.page());
+                Effect::Scan { ticket: PURGE, after, until, limit, bytes }
             }
             None => {
                 let record = Bytes::copy_from_slice(&pass.revision().to_be_bytes());
                 Effect::Save { ticket: PURGE, key: storage::PURGED, record, expires_s: 0 }
             }
         });
+    }
+
+    /// How far its pass is.
+    pub fn progress(&self) -> Option<f64> {
+        self.pass.as_ref().map(|it| it.after.as_ref().map_or(1.0, |at| storage::share_before(at)))
     }
 
     pub fn loaded(&mut self, now_us: u64, result: Result<Option<Bytes>, String>) {
@@ -92,19 +99,19 @@ impl Purger {
 
     /// Removes what is void in a page. The next one is read when that is done.
     pub fn scanned(&mut self, ctx: &mut StepContext, page: Result<Vec<(Bytes, Bytes)>, String>) {
+        ctx.jobs.read(Job::Purge, ctx.now.mono_us, &page);
         let (Some(pass), Ok(page)) = (&mut self.pass, page) else {
             return self.resume(ctx.now.mono_us, false);
         };
         pass.after = page.last().map(|(place, _)| place.clone());
         let is_void = |place: &Bytes| covers(&pass.purges, &storage::subject(place));
-        let mut void = page.into_iter().map(|(place, _)| place).filter(is_void).peekable();
+        let mut void = page.into_iter().filter(|(place, _)| is_void(place)).peekable();
         self.is_waiting = void.peek().is_some();
-        while let Some(key) = void.next() {
-            // Its hash depends on a keyspace that is gone.
+        while let Some((key, record)) = void.next() {
             if storage::is_record(&key) {
-                ctx.summary.forget(&ctx.settings.repair, &key);
-                ctx.summary.change(&key, 0, 0);
+                ctx.summary.change(&key, ctx.keyspaces.protocol_at(&key).digest(&key, &record), 0);
             }
+            ctx.jobs.cost(Job::Purge).written.add(1, key.len() + record.len());
             let ticket = if void.peek().is_some() { 0 } else { PURGE };
             ctx.out.push(Effect::Remove { ticket, key });
         }

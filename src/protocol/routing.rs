@@ -3,12 +3,14 @@
 
 use super::locations::{Locations, Sites};
 use super::storage::SYSTEM_PREFIX;
-use super::{Settings, storage};
+use super::tokens::Tokens;
+use super::{Settings, epochs, storage};
 use bytes::Bytes;
+use quorate_api::extension::Intent;
 use quorate_api::factor::Factor;
 use quorate_config::REPLICAS_MAX;
 use quorate_strategies::partitioning::{Partitioner, Placement, Share, TokenRange};
-use quorate_strategies::{KeyHash, NodeId, Token, Topology};
+use quorate_strategies::{KeyHash, Member, NodeId, Token, Topology};
 use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::{Arc, OnceLock};
@@ -187,7 +189,7 @@ pub struct Routing {
     /// The nodes that decide on changes of the topology.
     committee: Vec<NodeId>,
     /// The owners of all ranges, without duplicates.
-    groups: BTreeSet<Group>,
+    groups: Arc<BTreeSet<Group>>,
     /// The owners of all ranges, if there are no other members. They need no look-up.
     everywhere: Vec<NodeId>,
     /// Computed for the first status.
@@ -210,37 +212,90 @@ fn committee(settings: &Settings) -> Vec<NodeId> {
     order.into_iter().map(|(_, id)| id).take(COMMITTEE).collect()
 }
 
-impl Routing {
-    pub fn new(settings: &Settings) -> Self {
-        Routing::with(settings, &[])
+/// The placements before and after.
+type Move = [Arc<Placement>; 2];
+
+/// Placements and their groups that were computed already. Both take long with many slots.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Known {
+    placements: Vec<(Vec<Member>, Factor, Arc<Placement>)>,
+    groups: Vec<(Move, Arc<BTreeSet<Group>>)>,
+}
+
+impl Known {
+    pub fn placement(
+        &mut self,
+        partitioner: &dyn Partitioner,
+        topology: &Topology,
+        factor: &Factor,
+    ) -> Arc<Placement> {
+        let known = self.placements.iter().find(|it| it.0 == topology.members && it.1 == *factor);
+        known.map(|it| Arc::clone(&it.2)).unwrap_or_else(|| {
+            let new = Arc::new(factor.place(partitioner, topology));
+            self.placements.push((topology.members.clone(), factor.clone(), Arc::clone(&new)));
+            new
+        })
     }
 
-    /// For the epoch after this one. `before`: the topology and the next one of this epoch. They
-    /// are placed already, and that takes long with many slots.
-    pub(super) fn following(
+    pub fn groups(&mut self, old: &Arc<Placement>, new: &Arc<Placement>) -> Arc<BTreeSet<Group>> {
+        let fits = |[one, other]: &[_; 2]| Arc::ptr_eq(one, old) && Arc::ptr_eq(other, new);
+        let known = self.groups.iter().find(|it| fits(&it.0));
+        known.map(|it| Arc::clone(&it.1)).unwrap_or_else(|| {
+            let groups = Arc::new(groups(old, new));
+            self.groups.push(([old, new].map(Arc::clone), Arc::clone(&groups)));
+            groups
+        })
+    }
+}
+
+impl Routing {
+    pub fn new(settings: &Settings) -> Self {
+        Routing::with(settings, Known::default())
+    }
+
+    /// For the epoch after this one. `before`: the topology and the next one of this epoch.
+    pub(super) fn following<'a>(
         &self,
         before: (&Topology, Option<&Topology>),
         settings: &Settings,
+        prepared: impl Iterator<Item = &'a Known>,
     ) -> Self {
         let next = before.1.zip(self.next.as_ref()).map(|it| (it.0, &self.factors[1], it.1));
-        let present = (before.0, &self.factors[0], &self.placement);
-        let placed: Vec<_> = next.into_iter().chain([present]).collect();
-        Routing::with(settings, &placed)
+        let placed = next.into_iter().chain([(before.0, &self.factors[0], &self.placement)]);
+        let mut known = Known {
+            placements: placed
+                .map(|it| (it.0.members.clone(), it.1.clone(), it.2.clone()))
+                .collect(),
+            groups: vec![([&self.placement, self.coming()].map(Arc::clone), self.groups.clone())],
+        };
+        for other in prepared {
+            known.placements.extend_from_slice(&other.placements);
+            known.groups.extend_from_slice(&other.groups);
+        }
+        Routing::with(settings, known)
     }
 
-    fn with(settings: &Settings, placed: &[(&Topology, &Factor, &Arc<Placement>)]) -> Self {
+    /// Whether this epoch has the placement of an intended one.
+    pub(super) fn has_placed(&self, settings: &Settings, intent: &Intent) -> bool {
+        let topologies = [&settings.topology].into_iter().chain(&settings.next);
+        topologies
+            .zip(&self.factors)
+            .any(|it| (&it.0.members, it.1) == (&intent.members, &intent.factor))
+    }
+
+    /// The placement after the present move, if there is one.
+    fn coming(&self) -> &Arc<Placement> {
+        self.next.as_ref().unwrap_or(&self.placement)
+    }
+
+    fn with(settings: &Settings, mut known: Known) -> Self {
         let partitioner = settings.partitioning.build();
         let topology = &settings.topology;
-        let place = |topology: &Topology, factor: &Factor| {
-            let known = placed.iter().find(|it| it.0.members == topology.members && it.1 == factor);
-            let new = || Arc::new(factor.place(&*partitioner, topology));
-            known.map_or_else(new, |(.., placement)| Arc::clone(placement))
-        };
         let factor = settings.replication.factor();
         let factors = [factor.clone(), settings.replication.next_factor.clone().unwrap_or(factor)];
-        let placement = place(topology, &factors[0]);
-        let next = settings.next.as_ref().map(|next| place(next, &factors[1]));
-        let groups = groups(&placement, next.as_ref().unwrap_or(&placement));
+        let placement = known.placement(&*partitioner, topology, &factors[0]);
+        let next = settings.next.as_ref().map(|it| known.placement(&*partitioner, it, &factors[1]));
+        let groups = known.groups(&placement, next.as_ref().unwrap_or(&placement));
         let committee = committee(settings);
         let is_full = placement.width() == topology.members.len();
         let everywhere = topology.members.iter().filter(|_| is_full).map(|it| it.id).collect();
@@ -313,10 +368,31 @@ impl Routing {
         self.partitioner.token(key).0 as usize
     }
 
-    /// The ranges that a node owns, ascending, each with all its owners.
-    pub(super) fn ranges_of(&self, id: NodeId) -> Vec<(TokenRange, Vec<NodeId>)> {
-        let owned = self.placement.ranges().filter(|(_, owners)| owners.contains(&id));
+    /// The ranges that a node owns after any present move, ascending, each with all its owners.
+    pub(super) fn coming_ranges_of(&self, id: NodeId) -> Vec<(TokenRange, Vec<NodeId>)> {
+        let owned = self.coming().ranges().filter(|(_, owners)| owners.contains(&id));
         owned.map(|(range, owners)| (range, owners.to_vec())).collect()
+    }
+
+    /// The tokens whose old and new owners satisfy a condition.
+    pub(super) fn tokens(&self, is_among: impl Fn(&[NodeId], &[NodeId]) -> bool) -> Tokens {
+        let all = overlaps(&self.placement, self.coming());
+        all.filter(|(_, before, after)| is_among(before, after)).map(|it| it.0).collect()
+    }
+
+    /// The tokens that one node streams to another. With those of its ranges, an empty member of
+    /// the committee needs the tokens of the keys that decide what follows this epoch.
+    pub(super) fn streamed(&self, from: NodeId, to: NodeId, only_gained: bool) -> Tokens {
+        let is_wanted = |before: &[NodeId], after: &[NodeId]| match only_gained {
+            true => self.must_read(to, before, after),
+            false => before.contains(&to) || after.contains(&to),
+        };
+        let all = overlaps(&self.placement, self.coming());
+        let ranges = all.filter(|it| it.1.contains(&from) && is_wanted(it.1, it.2)).map(|it| it.0);
+        let decides = !only_gained && [from, to].iter().all(|id| self.committee.contains(id));
+        let tokens = epochs::open_keys(self.epoch).map(|key| self.partitioner.token(&key));
+        let system = tokens.into_iter().filter(|_| decides);
+        ranges.chain(system.map(|token| TokenRange { start: token, end: token })).collect()
     }
 
     /// The groups of owners that a node belongs to: one for each range that it owns, and the
@@ -389,16 +465,26 @@ impl Routing {
     }
 }
 
-/// The distinct pairs of old and new owners. Requests wait while this runs. Thousands of hash slots
-/// have few distinct owners, so duplicates are dropped before anything is allocated or sorted.
-fn groups(old: &Placement, new: &Placement) -> BTreeSet<Group> {
-    let mut lists = HashSet::with_hasher(KeyHash::seeded(0));
+/// The ranges into which two placements divide the tokens together, with the owners in each.
+fn overlaps<'a>(
+    old: &'a Placement,
+    new: &'a Placement,
+) -> impl Iterator<Item = (TokenRange, &'a [NodeId], &'a [NodeId])> {
     let (mut old, mut new) = (old.ranges().peekable(), new.ranges().peekable());
-    while let (Some(&(one, before)), Some(&(other, after))) = (old.peek(), new.peek()) {
-        lists.insert((before, after));
+    std::iter::from_fn(move || {
+        let (&(one, before), &(other, after)) = (old.peek()?, new.peek()?);
         old.next_if(|_| one.end <= other.end);
         new.next_if(|_| other.end <= one.end);
-    }
+        let (start, end) = (one.start.max(other.start), one.end.min(other.end));
+        Some((TokenRange { start, end }, before, after))
+    })
+}
+
+/// The distinct pairs of old and new owners. Thousands of hash slots have few distinct owners, so
+/// duplicates are dropped before anything is allocated or sorted.
+fn groups(old: &Placement, new: &Placement) -> BTreeSet<Group> {
+    let mut lists = HashSet::with_hasher(KeyHash::seeded(0));
+    lists.extend(overlaps(old, new).map(|(_, before, after)| (before, after)));
     let sorted = |owners: &[NodeId]| {
         let mut ids = SmallVec::<[NodeId; 5]>::from_slice(owners);
         ids.sort_unstable();

@@ -2,6 +2,9 @@
 
 use super::bootstrap::Bootstrap;
 use super::clock::Clock;
+use super::dues::Dues;
+use super::floor::Floor;
+use super::jobs::Jobs;
 use super::key_protocol::KeyProtocol;
 use super::keyspaces::Keyspaces;
 use super::membership::Membership;
@@ -9,6 +12,7 @@ use super::routing::{Owners, Routing};
 use super::summary::RecordSummary;
 use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup};
 use bytes::Bytes;
+use quorate_api::cluster::Agreement;
 use quorate_api::{KeyRequest, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Resolver, Stamp};
@@ -36,6 +40,11 @@ pub(super) struct StepContext<'a> {
     /// Whether nodes keep whole records for owners that are down.
     pub keeps_copies: bool,
     pub summary: &'a mut RecordSummary,
+    pub jobs: &'a mut Jobs,
+    pub dues: &'a mut Dues,
+    pub floor: &'a mut Floor,
+    /// None: the members have not agreed on any feature.
+    pub agreement: Option<&'a Agreement>,
     pub membership: &'a mut Membership,
     pub clock: &'a mut Clock,
     pub counters: &'a mut Counters,
@@ -78,6 +87,10 @@ impl<'a> StepContext<'a> {
     #[inline]
     pub fn protocol_of(&self, key: &[u8]) -> KeyProtocol<'a> {
         self.keyspaces.protocol(key)
+    }
+
+    pub fn is_active(&self, feature: &str) -> bool {
+        self.agreement.is_some_and(|it| it.features.contains(feature))
     }
 
     /// Whether the value of a register has expired. It lasts through its last millisecond, since

@@ -22,6 +22,8 @@ const RECORDS: u8 = b'r';
 const COPIES: u8 = b's';
 const HINTS: u8 = b'h';
 const TOMBSTONES: u8 = b't';
+/// Stands before the storage key of a record in that of its note.
+pub(super) const NOTE_PREFIX: &[u8] = &[TOMBSTONES];
 /// The type, and the 8 bytes of the token or the node.
 const PREFIX_BYTES: usize = 9;
 
@@ -43,6 +45,9 @@ pub(super) const REFUSED: Bytes = Bytes::from_static(b"nrefused");
 
 /// The revision of the latest purge that this disk has finished, as 8 bytes in big-endian order.
 pub const PURGED: Bytes = Bytes::from_static(b"npurged");
+
+/// The ballot floor: its number and its actor, as 8 bytes each in big-endian order.
+pub(super) const FLOOR: Bytes = Bytes::from_static(b"nfloor");
 
 /// Saved only so that all before it is synchronised.
 pub(super) const SYNCED: Bytes = Bytes::from_static(b"nsynced");
@@ -111,6 +116,14 @@ pub(super) fn token(storage_key: &[u8]) -> Token {
     Token(token.map_or(0, |token| u64::from_be_bytes(*token)))
 }
 
+/// How far a pass through all records is that has reached this storage key, from 0 to 1.
+pub(super) fn share_before(storage_key: &[u8]) -> f64 {
+    match storage_key.first() {
+        Some(&RECORDS) => token(storage_key).0 as f64 / u64::MAX as f64,
+        first => f64::from(first > Some(&RECORDS)),
+    }
+}
+
 /// Where a coordinator notes that a node may have missed a write of a record.
 pub(super) fn hint_key(node: NodeId, storage_key: &[u8]) -> Bytes {
     [&[HINTS][..], &node.0.to_be_bytes(), storage_key].concat().into()
@@ -131,9 +144,14 @@ pub(super) fn hinted_node(hint: &[u8]) -> NodeId {
     NodeId(token(hint).0)
 }
 
+/// The storage key of a hint's record.
+pub(super) fn hinted_record(hint: &Bytes) -> Bytes {
+    hint.slice(PREFIX_BYTES.min(hint.len())..)
+}
+
 /// The client's key of a hint.
 pub(super) fn hinted_key(hint: &Bytes) -> Bytes {
-    client_key(&hint.slice(PREFIX_BYTES.min(hint.len())..))
+    client_key(&hinted_record(hint))
 }
 
 /// Where a replica notes that a record is a tombstone, or has a time to live.

@@ -1,30 +1,33 @@
 //! What this node remembers of all its records, to compare them with those of other owners.
 //!
-//! The summary begins empty when the node starts or gets other ranges. Then the node reads all its
-//! records in the order of their tokens, some at a time, and adds them. It removes those that it
-//! does not own any more. Otherwise an old value could come back once the node owns its range
-//! again. Meanwhile clients write:
+//! Every change of a record goes into the summary. A range whose hashes are unknown is **unread**,
+//! and the node compares nothing until a [`Pass`] has read it. That is a range
 //!
-//! ```text
-//!   storage keys   ├──── counted ────┤── being read ──┤──── not read yet ────┤
-//!   a change       goes into the      is remembered,   is ignored: it will
-//!                  summary at once    and replaces     be read
-//!                                     what was read
-//! ```
+//! * whose bounds are new in this epoch,
+//! * in which a damaged record was replaced, since its hash cannot be taken out,
+//! * or any range after a start without a saved summary, and after a refinement.
 //!
-//! The record of a key that is still being saved may be missing in what is read. So such keys count
-//! as changed when reading begins.
+//! A scrub reads a range in the same way, but its hashes stay in use meanwhile.
 //!
-//! The hash of a damaged record is unknown, so it cannot be taken out when the record is replaced.
-//! Then the summary begins anew.
+//! While ranges move, nothing is compared, and the summary is that of the new placement. So a new
+//! owner counts the records as they arrive.
 
-use super::routing::Routing;
-use super::{Settings, storage};
+mod pass;
+mod saved;
+mod scrub;
+
+pub(crate) use pass::SUMMARY;
+
+use crate::Settings;
+use crate::routing::Routing;
+use crate::storage;
 use bytes::Bytes;
+use pass::Pass;
+use quorate_strategies::NodeId;
 use quorate_strategies::partitioning::TokenRange;
-use quorate_strategies::repair::{Comparison, Summary};
-use quorate_strategies::{Choice, NodeId, Repair};
-use std::collections::BTreeMap;
+use quorate_strategies::repair::{Comparison, Repairer, Summary};
+use scrub::Scrub;
+use std::collections::BTreeSet;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// The hash of a record with its key. `record` is encoded.
@@ -32,191 +35,140 @@ pub(super) fn hash(storage_key: &[u8], record: &[u8]) -> u64 {
     xxh3_64_with_seed(record, xxh3_64(storage_key))
 }
 
-pub(super) struct RecordSummary {
+pub(crate) struct RecordSummary {
+    repairer: Box<dyn Repairer>,
+    /// See [`Repairer::refined`].
+    steps: u8,
     /// None: the repair strategy needs no summary.
     hashes: Option<Box<dyn Summary>>,
-    /// The ranges that this node owns, with all their owners.
-    ranges: Vec<(TokenRange, Vec<NodeId>)>,
-    /// The last storage key that was read. None: all were, or none need to be.
-    counted: Option<Bytes>,
-    /// While records are being read: the hashes of keys that have changed since.
-    changed: Option<BTreeMap<Bytes, u64>>,
-    /// The records that are being read were asked for before the summary began anew.
-    is_read_outdated: bool,
+    /// The ranges that this node owns, ascending, and the owners of each.
+    bounds: Vec<TokenRange>,
+    owners: Vec<Vec<NodeId>>,
+    moves: bool,
+    /// Positions in `bounds`.
+    unread: BTreeSet<usize>,
+    scrub: Scrub,
+    pass: Option<Pass>,
+    /// A scan is on its way, perhaps for a pass that was given up.
+    is_reading: bool,
 }
 
 impl RecordSummary {
     pub fn new(settings: &Settings, routing: &Routing) -> Self {
-        // While ranges move, owners differ anyway.
-        let moves = settings.next.is_some();
-        let ranges = if moves { Vec::new() } else { routing.ranges_of(settings.id) };
-        let bounds: Vec<TokenRange> = ranges.iter().map(|(range, _)| *range).collect();
-        let hashes = settings.repair.build().summary(&bounds).filter(|_| !moves);
-        // In the first epoch a node has nothing that it does not own.
-        let is_read = !moves && (hashes.is_some() || settings.topology.epoch > 1);
-        let counted = is_read.then(|| storage::all_records().0);
-        RecordSummary { hashes, ranges, counted, changed: None, is_read_outdated: false }
+        let mut summary = RecordSummary {
+            repairer: settings.repair.build(),
+            steps: 0,
+            hashes: None,
+            bounds: Vec::new(),
+            owners: Vec::new(),
+            moves: false,
+            unread: BTreeSet::new(),
+            scrub: Scrub::default(),
+            pass: None,
+            is_reading: false,
+        };
+        summary.follow(settings, routing);
+        summary
     }
 
-    /// A damaged record is about to be replaced. If it was counted, all records are read again.
-    pub fn forget(&mut self, repair: &Choice<Repair>, storage_key: &Bytes) {
-        let is_counted = self.counted.as_ref().is_none_or(|counted| storage_key <= counted);
-        if self.hashes.is_some() && is_counted && !storage::is_copy(storage_key) {
-            let bounds: Vec<TokenRange> = self.ranges.iter().map(|(range, _)| *range).collect();
-            self.hashes = repair.build().summary(&bounds);
-            self.counted = Some(storage::all_records().0);
-            self.is_read_outdated = self.changed.is_some();
+    /// Takes the ranges of another epoch, and keeps the hashes of those whose bounds stay.
+    pub fn follow(&mut self, settings: &Settings, routing: &Routing) {
+        let bounds: Vec<TokenRange>;
+        (bounds, self.owners) = routing.coming_ranges_of(settings.id).into_iter().unzip();
+        self.moves = settings.next.is_some();
+        if bounds == self.bounds {
+            return;
         }
+        let old_bounds = std::mem::replace(&mut self.bounds, bounds);
+        let (old_hashes, old_unread) = (self.hashes.take(), std::mem::take(&mut self.unread));
+        self.forget_all();
+        self.scrub.follow(&old_bounds, &self.bounds);
+        for (at, bounds) in old_bounds.iter().enumerate().filter(|it| !old_unread.contains(&it.0)) {
+            if let Some(state) = old_hashes.as_ref().and_then(|it| it.export(at)) {
+                self.take_over(*bounds, &state);
+            }
+        }
+    }
+
+    /// Takes the exported state of a range, if this node has one with these bounds.
+    fn take_over(&mut self, bounds: TokenRange, state: &[u8]) -> Option<usize> {
+        let at = self.bounds.binary_search_by_key(&bounds.start, |it| it.start).ok()?;
+        let is_taken = self.bounds[at] == bounds && self.hashes.as_mut()?.import(at, state);
+        is_taken.then(|| self.unread.remove(&at)).map(|_| at)
+    }
+
+    /// Takes the refinement that the members have agreed on.
+    pub fn refine(&mut self, steps: u8) {
+        if std::mem::replace(&mut self.steps, steps) != steps {
+            self.forget_all();
+        }
+    }
+
+    /// The refinement that would suit this node's records, if it is finer than the present one.
+    pub fn wanted_refinement(&self) -> Option<u8> {
+        let more = self.hashes.as_ref().filter(|_| self.has_read_all())?.wanted_steps();
+        self.steps.checked_add(more).filter(|_| more > 0)
+    }
+
+    /// All records are read again.
+    pub fn forget_all(&mut self) {
+        (self.hashes, self.pass) = (self.repairer.refined(&self.bounds, self.steps), None);
+        self.unread = (0..self.bounds.len()).filter(|_| self.hashes.is_some()).collect();
+    }
+
+    /// A damaged record is about to be replaced. If it was counted, its range is read again.
+    pub fn forget(&mut self, storage_key: &Bytes) {
+        let token = storage::token(storage_key);
+        let at = self.bounds.partition_point(|it| it.end < token);
+        let is_inside = self.bounds.get(at).is_some_and(|it| it.start <= token);
+        if self.hashes.is_none() || !is_inside || storage::is_copy(storage_key) {
+            return;
+        }
+        let was_counted = self.unread.insert(at);
+        if was_counted || self.pass.as_ref().is_some_and(|it| it.has_passed(storage_key)) {
+            self.pass = None;
+        }
+        if !self.is_divisible() && self.pass.is_none() {
+            self.forget_all();
+        }
+    }
+
+    /// Whether the strategy can replace the hashes of one range.
+    fn is_divisible(&self) -> bool {
+        self.hashes.as_ref().is_some_and(|it| it.export(0).is_some())
     }
 
     /// A record was changed on this node. The hashes are 0 if there is no record.
+    #[inline]
     pub fn change(&mut self, storage_key: &Bytes, before: u64, after: u64) {
         let Some(hashes) = &mut self.hashes else { return };
-        if self.counted.as_ref().is_none_or(|counted| storage_key <= counted) {
-            hashes.change(storage::token(storage_key), before, after);
-        } else if let Some(changed) = &mut self.changed {
-            changed.insert(storage_key.clone(), after);
+        hashes.change(storage::token(storage_key), before, after);
+        if let Some(pass) = &mut self.pass {
+            pass.change(storage_key, before, after);
         }
     }
 
-    /// Where to go on reading, or None if there is nothing to read. `in_progress` are the keys that
-    /// are being saved, with the hashes of their newest records.
-    pub fn read_next(
-        &mut self,
-        in_progress: impl Iterator<Item = (Bytes, u64)>,
-    ) -> Option<(Bytes, Bytes)> {
-        let after = self.counted.clone()?;
-        if self.changed.is_some() {
-            return None;
-        }
-        self.changed = Some(in_progress.filter(|(key, _)| *key > after).collect());
-        Some((after, storage::all_records().1))
-    }
-
-    /// Adds the records that were read: their storage keys and hashes. If there are none, all
-    /// records were read. None: the disk could not read them.
-    pub fn add(&mut self, read: Option<Vec<(Bytes, u64)>>) {
-        let read = if std::mem::take(&mut self.is_read_outdated) { None } else { read };
-        let (Some(mut changed), Some(read)) = (self.changed.take(), read) else { return };
-        self.counted = read.last().map(|(key, _)| key.clone());
-        let Some(hashes) = &mut self.hashes else { return };
-        let later = match &self.counted {
-            Some(counted) => changed.split_off(counted),
-            None => BTreeMap::new(),
-        };
-        let last = later.into_iter().next().filter(|(key, _)| self.counted.as_ref() == Some(key));
-        changed.extend(last);
-        let unchanged = read.into_iter().filter(|(key, _)| !changed.contains_key(key));
-        for (key, hash) in unchanged.collect::<Vec<_>>().into_iter().chain(changed) {
-            hashes.change(storage::token(&key), 0, hash);
-        }
-    }
-
-    /// Whether this node has read all its records since the summary began.
     pub fn has_read_all(&self) -> bool {
-        self.counted.is_none()
+        self.unread.is_empty()
     }
 
-    /// One step of a comparison with a peer. None: this node is not ready to compare.
+    /// One step of a comparison with a peer. None: this node has nothing to compare with it now.
     pub fn compare(&self, peer: NodeId, message: Option<&[u8]>) -> Option<Comparison> {
-        let hashes = self.hashes.as_ref().filter(|_| self.counted.is_none())?;
-        let owners = self.ranges.iter().enumerate();
-        let shared: Vec<usize> =
-            owners.filter(|(_, (_, owners))| owners.contains(&peer)).map(|(at, _)| at).collect();
+        let hashes = self.hashes.as_ref().filter(|_| self.has_read_all() && !self.moves)?;
+        let shared = (0..self.owners.len()).filter(|at| self.owners[*at].contains(&peer));
+        let shared = Vec::from_iter(shared);
         (!shared.is_empty()).then(|| hashes.compare(&shared, message))
     }
 
     /// Whether it is the summary of these storage keys and digests.
-    pub fn matches<'a>(
-        &self,
-        settings: &Settings,
-        routing: &Routing,
-        digests: impl Iterator<Item = (&'a Bytes, u64)>,
-    ) -> bool {
-        let mut right = RecordSummary { counted: None, ..RecordSummary::new(settings, routing) };
-        digests.for_each(|(key, digest)| right.change(key, 0, digest));
-        right.compare(settings.id, None) == self.compare(settings.id, None)
+    pub fn matches<'a>(&self, digests: impl Iterator<Item = (&'a Bytes, u64)>) -> bool {
+        let right = self.repairer.refined(&self.bounds, self.steps);
+        let Some((mut right, own)) = right.zip(self.hashes.as_ref()) else { return true };
+        digests.for_each(|(key, digest)| right.change(storage::token(key), 0, digest));
+        let all = Vec::from_iter(0..self.bounds.len());
+        right.compare(&all, None) == own.compare(&all, None)
     }
 }
 
 #[cfg(test)]
-mod tests {
-    #![allow(clippy::unwrap_used)]
-    use super::*;
-    use quorate_strategies::Token;
-
-    fn summary() -> RecordSummary {
-        let all = TokenRange { start: Token(0), end: Token(u64::MAX) };
-        RecordSummary {
-            hashes: Choice::<Repair>::default().build().summary(&[all]),
-            ranges: vec![(all, vec![NodeId(1), NodeId(2)])],
-            counted: Some(storage::all_records().0),
-            changed: None,
-            is_read_outdated: false,
-        }
-    }
-
-    fn key(number: u64) -> Bytes {
-        storage::record_key(Token(number << 55), b"key")
-    }
-
-    /// Whatever is written while records are read, in the end the summary is that of what the disk
-    /// has.
-    #[test]
-    fn writes_while_the_records_are_read_count_once() {
-        let mut disk: BTreeMap<Bytes, u64> = (1..=20).map(|it| (key(it), it)).collect();
-        let mut summary = summary();
-        let mut next = 1;
-        let mut write = |summary: &mut RecordSummary, disk: &mut BTreeMap<Bytes, u64>| {
-            next = next * 7 % 31;
-            let before = disk.insert(key(next), 100 + next).unwrap_or(0);
-            summary.change(&key(next), before, 100 + next);
-        };
-        write(&mut summary, &mut disk);
-        // This one is being saved when reading begins, and the disk does not show it yet.
-        let (unsaved, hash) = (key(12), 77);
-        while let Some((after, _)) = summary.read_next([(unsaved.clone(), hash)].into_iter()) {
-            write(&mut summary, &mut disk);
-            let read = disk.range(after.clone()..).skip_while(|(key, _)| **key == after).take(3);
-            let read = read.map(|(key, hash)| (key.clone(), *hash)).collect();
-            write(&mut summary, &mut disk);
-            summary.add(Some(read));
-            write(&mut summary, &mut disk);
-        }
-        let mut expected = self::summary();
-        expected.read_next(std::iter::empty());
-        disk.insert(unsaved, hash);
-        expected.add(Some(disk.into_iter().collect()));
-        expected.read_next(std::iter::empty());
-        expected.add(Some(Vec::new()));
-        let begun = summary.compare(NodeId(2), None).unwrap().reply.unwrap();
-        assert_eq!(expected.compare(NodeId(2), Some(&begun)), Some(Comparison::default()));
-    }
-
-    #[test]
-    fn reading_begins_anew_if_a_damaged_record_was_counted() {
-        let mut summary = summary();
-        let next = |summary: &mut RecordSummary| summary.read_next(std::iter::empty()).unwrap().0;
-        let first = next(&mut summary);
-        summary.add(Some(vec![(key(1), 1)]));
-        summary.forget(&Choice::default(), &key(2));
-        assert_eq!(next(&mut summary), key(1), "it was not counted");
-        summary.forget(&Choice::default(), &key(1));
-        summary.add(Some(vec![(key(2), 2)]));
-        assert_eq!(next(&mut summary), first);
-        assert!(!summary.is_read_outdated);
-    }
-
-    #[test]
-    fn a_node_compares_only_when_it_has_read_everything_and_with_owners_of_its_ranges() {
-        let mut summary = summary();
-        assert_eq!(summary.compare(NodeId(2), None), None);
-        assert!(summary.read_next(std::iter::empty()).is_some());
-        assert!(summary.read_next(std::iter::empty()).is_none(), "one at a time");
-        summary.add(None);
-        assert!(summary.read_next(std::iter::empty()).is_some(), "after an error, again");
-        summary.add(Some(Vec::new()));
-        assert!(summary.compare(NodeId(2), None).is_some());
-        assert_eq!(summary.compare(NodeId(3), None), None);
-    }
-}
+mod tests;

@@ -187,8 +187,7 @@ quantities! {
     MOVING_MAX_MS: "moving_max_ms", "ms",
         "longest response time of a request that was in flight while data moved";
     STREAMED_MIB: "streamed_mib", "MiB",
-        "keys and records that nodes received for new ranges or an empty disk; a node reads each \
-         record from several replicas";
+        "keys and records that nodes received for new ranges or an empty disk";
     MOVED_SHARE: "moved_share", "share",
         "replicas that joins and leaves assign to another node, as a share of all replicas; \
          computed from the placement";

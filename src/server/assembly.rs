@@ -51,6 +51,8 @@ pub fn node(
     node.found_keyspaces(&identity.founding().keyspaces);
     node.negotiate(supported_features(), fingerprint(config, identity), identity.agreement());
     node.declare_keyspaces(Layout::of(config).shared.all_keyspaces(), config.cluster.suits_paxos());
+    node.offload_placements();
+    super::summary_file::restore(identity, data, &mut node);
     match data {
         Data::Whole => {}
         Data::Lost => node.bootstrap(now, &mut effects),

@@ -12,6 +12,7 @@
 //! round, except once per epoch for the new members to be on disk.
 
 mod event_loop;
+mod placing;
 mod recovery;
 mod redis;
 mod replies;
@@ -26,7 +27,7 @@ use super::clocks::Clocks;
 use super::handle::STOPPING;
 use super::hot_keys::HotKeys;
 use super::identity::Identity;
-use super::inbox::{Inbound, Receiver, Report};
+use super::inbox::{Inbound, Receiver, Report, Sender};
 use super::metrics::DriverStats;
 use super::origin::Origin;
 use super::peers::Peers;
@@ -81,6 +82,8 @@ pub struct Driver {
     /// that had ended before it was sent, and the clock of a peer would seem ahead.
     pub now: Now,
     pub inbox: Receiver,
+    /// For the threads that it starts.
+    pub sender: Sender,
     pub storage: Arc<Storage>,
     pub peers: Peers,
     pub poll: Poll,
@@ -215,6 +218,7 @@ impl Driver {
             Inbound::Order { order, reply } => {
                 self.order(reply, |it, tag| it.node.order(tag, *order, &mut it.state.effects));
             }
+            Inbound::Placed(placed) => self.node.placed(self.now, *placed),
             Inbound::Search(sighting) => self.sighted(sighting),
             Inbound::Input(input) => self.step_or_hold(input),
             Inbound::Status(reply) => {
@@ -406,6 +410,7 @@ impl Driver {
     fn finish_round(&mut self) {
         self.carry_out();
         self.keep_fence();
+        self.begin_placing();
         self.continue_redis();
         while self.storage.commits_inline() && !self.state.saves.is_empty() {
             let saved = self.storage.commit(std::mem::take(&mut self.state.saves));
@@ -613,6 +618,9 @@ impl Driver {
             is_settling: self.node.is_settling(),
             is_purging: self.node.is_purging(),
             is_fenced: self.node.is_fenced(),
+            jobs: self.node.running_jobs(),
+            job_costs: self.node.job_costs(),
+            due_bytes: self.node.due_bytes(),
             warnings: self.warnings(),
             driver: self.stats(),
         }

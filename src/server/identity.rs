@@ -68,7 +68,7 @@ struct Stored {
     format: u32,
     id: u64,
     incarnation: u64,
-    /// The actor of the latest incarnation. Stored for people who inspect the file.
+    /// The actor of the latest incarnation.
     actor: u64,
     layout: Layout,
     /// Tells the nodes of one cluster from those of others. None: as the configuration says.
@@ -117,6 +117,8 @@ pub struct Identity {
     pub is_first: bool,
     /// At this start the folder had no data, and knew of no cluster.
     pub is_empty: bool,
+    /// The actor of the incarnation before this one, and its last checkpoint.
+    pub last_stop: Option<(u64, u64)>,
     stamp: u64,
     _lock: Lock,
 }
@@ -195,6 +197,7 @@ impl Identity {
             stored,
             is_first,
             is_empty,
+            last_stop: before.map(|it| (it.actor, checkpoint)),
             stamp,
             _lock: lock,
         })
@@ -212,6 +215,10 @@ impl Identity {
     /// No write follows, so a copy is as good as the folder. The next checkpoint saves this.
     pub fn stop(&self) {
         self.stored.lock().running_in = None;
+    }
+
+    pub fn folder(&self) -> &Path {
+        &self.folder
     }
 
     pub fn boot(&self) -> Boot {

@@ -8,6 +8,7 @@ use super::socket::Stream;
 use bytes::Bytes;
 use mio::{Poll, Token, Waker};
 use quorate_api::cluster::{Agreement, InactiveFeature};
+use quorate_api::jobs::{Cost, Job, Progress};
 use quorate_api::keyspace::Keyspace;
 use quorate_api::order::Order;
 use quorate_api::{Reply, Request};
@@ -87,6 +88,7 @@ pub enum Inbound {
         order: Box<Order>,
         reply: oneshot::Sender<Reply>,
     },
+    Placed(Box<quorate_protocol::Placed>),
     Search(super::founding::Sighting),
     /// Goes to the node as it is.
     Input(Input),
@@ -115,6 +117,9 @@ pub struct Report {
     pub is_settling: bool,
     pub is_purging: bool,
     pub is_fenced: bool,
+    pub jobs: Vec<Progress>,
+    pub job_costs: Vec<(Job, Cost)>,
+    pub due_bytes: u64,
     pub warnings: Vec<String>,
     pub driver: super::metrics::DriverStats,
 }

@@ -82,6 +82,7 @@ mod socket;
 mod space;
 mod start;
 mod storage;
+mod summary_file;
 #[cfg(test)]
 mod tests;
 mod waiting;

@@ -4,6 +4,7 @@
 //! together with the engine's counters, and writes them out.
 
 mod centers;
+mod jobs;
 
 use super::inbox::Report;
 use super::process::Process;
@@ -94,6 +95,7 @@ impl Snapshot {
         replication(&mut registry, &self.report);
         peers(&mut registry, &self.report);
         centers::register(&mut registry, &self.report);
+        jobs::register(&mut registry, &self.report);
         engine(&mut registry, &self.engine);
         process(&mut registry, &self.process);
         let labels = vec![

@@ -215,7 +215,8 @@ struct Running {
     closing: CancellationToken,
     /// Cancelled last: all tasks end.
     ended: CancellationToken,
-    driver: JoinHandle<Result<(), ServeError>>,
+    /// It ends with the summary of the node's records.
+    driver: JoinHandle<Result<Option<Vec<u8>>, ServeError>>,
     grpc: JoinHandle<Result<(), tonic::transport::Error>>,
     http: JoinHandle<io::Result<()>>,
 }
@@ -373,6 +374,7 @@ impl Running {
             clocks,
             now: clocks.now(),
             inbox: receiver,
+            sender: inbox.clone(),
             storage: Arc::clone(&storage),
             peers,
             poll,
@@ -430,13 +432,23 @@ impl Running {
         // It may have ended by itself.
         let _ = self.inbox.send(Inbound::End).await;
         finish(&mut self.grpc, "the gRPC listener").await;
+        // A driver that has ended by itself was polled already.
+        let summary = match drain {
+            true => tokio::time::timeout(TEAR_DOWN, &mut self.driver).await.ok(),
+            false => None,
+        };
+        let summary = summary.and_then(|it| it.ok()?.ok()?);
         finish(&mut self.driver, "the driver").await;
         // The lease of a fault of the disk must be able to end meanwhile.
         let closed = tokio::task::spawn_blocking(move || {
             self.storage.stop();
             self.identity.stop();
             checkpoint::advance(&self.storage, &self.identity);
-            self.storage.engine().close()
+            self.storage.engine().close()?;
+            if let Some(summary) = summary.filter(|_| !self.storage.has_refused()) {
+                super::summary_file::save(&self.identity, &summary);
+            }
+            Ok::<_, EngineError>(())
         });
         closed
             .await

@@ -367,6 +367,11 @@ impl Storage {
         Inbound::Saved { tickets, result }
     }
 
+    /// Whether any commit has failed.
+    pub fn has_refused(&self) -> bool {
+        !self.refused.lock().error.is_empty()
+    }
+
     /// Forgets that data was read from the others: durably, and on the caller's thread.
     pub fn unmark(&self) -> Result<(), EngineError> {
         let marks = [BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key });

@@ -5,6 +5,8 @@ mod atomics;
 mod bad_days;
 mod centers;
 mod keyspaces;
+mod maintenance;
+mod registers;
 mod upgrades;
 
 use super::*;

@@ -1,25 +1,36 @@
 //! When a node begins to read its data, what it does with the pages, and when it ends.
 
-use super::{Bootstrap, PROGRESS, Page};
+use super::{Bootstrap, PROGRESS, Page, Storing};
 use crate::clock::Clock;
 use crate::epoch_check::Answer;
+use crate::jobs::Jobs;
 use crate::membership::Membership;
 use crate::replica::Replica;
 use crate::storage::{self, SYSTEM_PREFIX};
 use crate::{Branch, Counters, Effect, Event, Now, Routing, Settings, Space};
 use bytes::Bytes;
 use quorate_api::guarantees::Guarantees;
-use quorate_api::{Message, Refused};
+use quorate_api::jobs::Job;
+use quorate_api::{Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
+use std::collections::BTreeMap;
+
+/// Pages are stored with request ids up to this one. Those of coordinators are greater.
+const LAST_ID: RequestId = (1 << 20) - 2;
 
 /// What this node has yet to get from the other owners.
 pub(crate) struct Intake {
     bootstrap: Option<Bootstrap>,
     /// What must still hold once it has its data.
     kept: Vec<Guarantees>,
-    /// How many records from other owners are still being written to this disk.
-    restoring: usize,
+    /// By the id with which the replica answers. Some may be of an earlier epoch.
+    storing: BTreeMap<RequestId, Storing>,
+    last_id: RequestId,
+    /// All members can leave out the records that this node has.
+    pub can_spare: bool,
+    /// They all say where a page was cut, so that several can be in flight.
+    pub can_pipeline: bool,
     /// The incarnations that ran on this disk, oldest first. It has what those before the first
     /// one did, or is reading it. None: it was found to be outdated.
     starts_on_disk: Option<Vec<u64>>,
@@ -35,7 +46,9 @@ pub(crate) enum Next {
 
 impl Intake {
     pub fn new() -> Intake {
-        Intake { bootstrap: None, kept: Vec::new(), restoring: 0, starts_on_disk: Some(Vec::new()) }
+        let (bootstrap, kept, storing, last_id, can_spare, can_pipeline) = Default::default();
+        let starts_on_disk = Some(Vec::new());
+        Intake { bootstrap, kept, storing, last_id, can_spare, can_pipeline, starts_on_disk }
     }
 
     /// None: the node has all its data.
@@ -66,13 +79,14 @@ impl Intake {
         let Some(bootstrap) = &mut self.bootstrap else { return true };
         // The saved progress names its epoch.
         let (start, _) = storage::all_records();
-        bootstrap.has_news |= bootstrap.sources.iter().any(|it| it.after != start);
+        bootstrap.has_moved |= bootstrap.sources.iter().any(|it| it.after != start);
         bootstrap.knows_epoch()
     }
 
     /// Takes no page that was asked for so far.
     pub fn forget_questions(&mut self) {
-        self.bootstrap.iter_mut().flat_map(|it| &mut it.sources).for_each(|it| it.open = None);
+        let sources = self.bootstrap.iter_mut().flat_map(|it| &mut it.sources);
+        sources.for_each(|it| it.forget_questions());
     }
 
     /// Turns to the ranges that this node lacks in a new epoch.
@@ -152,16 +166,15 @@ impl Intake {
         self.bootstrap.iter_mut().for_each(|it| it.age(frozen_us));
     }
 
-    /// Handles the answer of a source. Returns the records to store; [`Self::stored`] must follow
-    /// for each.
+    /// Handles the answer of a source. Returns the records to store, and the id with which the
+    /// replica is to answer for each: see [`Self::stored`].
     pub fn answered(
         &mut self,
-        settings: &Settings,
-        counters: &mut Counters,
+        (settings, routing): (&Settings, &Routing),
+        (counters, jobs): (&mut Counters, &mut Jobs),
         now: Now,
-        from: NodeId,
-        answer: Message,
-    ) -> Option<Vec<(Bytes, Record)>> {
+        (from, answer): (NodeId, Message),
+    ) -> Option<(RequestId, Vec<(Bytes, Record)>)> {
         let bootstrap = self.bootstrap.as_mut()?;
         if let Message::InEpoch { id, is_new, is_undecided } = answer {
             bootstrap.confirmed(from, id, Answer { is_new, is_undecided });
@@ -169,53 +182,87 @@ impl Intake {
         let Message::Fetched { id, mut records, next, is_new } = answer else { return None };
         // An older page may hold values whose tombstones are gone. It is asked for again.
         let oldest_us = now.mono_us as i64 - i64::from(settings.timing.grace_ms()) * 1_000;
-        if !bootstrap.answered((from, id), next, is_new, oldest_us) {
+        let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
+        if !bootstrap.source(from)?.answered((now.mono_us, oldest_us), id, next, (is_new, bytes)) {
             return None;
         }
-        let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
-        bootstrap.received(now, from, bytes, settings);
+        bootstrap.received(now, bytes, settings);
         counters.streamed_bytes += bytes as u64;
+        jobs.cost(Job::StreamIn).written.add(records.len(), bytes);
         let is_confirmed = bootstrap.epoch_check.is_passed();
         records.retain(|(key, _)| is_confirmed || key.starts_with(SYSTEM_PREFIX));
-        self.restoring += records.len();
-        Some(records)
+        let page = Storing { from, question: id, left: records.len(), has_all: true };
+        if records.is_empty() {
+            bootstrap.stored(now, &page, self.can_pipeline.then_some(routing));
+            return None;
+        }
+        self.last_id = self.last_id % LAST_ID + 1;
+        self.storing.insert(self.last_id, page);
+        Some((self.last_id, records))
+    }
+
+    #[inline]
+    pub fn awaits(&self, id: RequestId) -> bool {
+        id <= LAST_ID && self.storing.contains_key(&id)
     }
 
     /// The replica has answered for one of those records.
-    pub fn stored(&mut self, now: Now, answer: &Message) {
-        self.restoring = self.restoring.saturating_sub(1);
-        if let (Message::Refused { reason, .. }, Some(bootstrap)) = (answer, &mut self.bootstrap)
-            && !matches!(reason, Refused::OtherEpoch { .. })
+    pub fn stored(&mut self, routing: &Routing, now: Now, id: RequestId, answer: &Message) {
+        let Some(page) = self.storing.get_mut(&id) else { return };
+        page.left -= 1;
+        // In another epoch this node does not own it any more.
+        page.has_all &= matches!(
+            answer,
+            Message::Stored { .. } | Message::Refused { reason: Refused::OtherEpoch { .. }, .. }
+        );
+        if page.left == 0
+            && let (Some(page), Some(bootstrap)) = (self.storing.remove(&id), &mut self.bootstrap)
         {
-            bootstrap.start_over(now);
+            bootstrap.stored(now, &page, self.can_pipeline.then_some(routing));
         }
     }
 
-    /// Asks the other owners for more records, after the last ones were written to the disk. If the
-    /// disk fails, the node cannot finish this until it is restarted.
+    /// Asks the other owners for more records. If the disk fails, the node cannot finish this until
+    /// it is restarted.
     #[inline]
     pub fn go_on(
         &mut self,
         settings: &Settings,
-        membership: &Membership,
-        replica: &Replica,
+        (membership, replica, jobs): (&Membership, &Replica, &Jobs),
         now: Now,
         out: &mut Vec<Effect>,
     ) -> Option<Next> {
-        let bootstrap = self.bootstrap.as_mut().filter(|_| self.restoring == 0)?;
+        let bootstrap = self.bootstrap.as_mut()?;
         if replica.read_only {
             if bootstrap.fails() {
                 out.push(Effect::Event(Event::Reached(Branch::FullDiskAtStart)));
             }
             return None;
         }
-        bootstrap.give_up(now, settings, membership);
-        if bootstrap.is_finished() {
-            self.bootstrap = None;
-            return Some(Next::Finish);
+        // With thousands of ranges this is too slow for each record that is stored.
+        if self.storing.is_empty() || jobs.is_judging {
+            bootstrap.give_up(now, settings, membership);
+            if bootstrap.is_finished() {
+                self.bootstrap.take_if(|_| self.storing.is_empty())?;
+                return Some(Next::Finish);
+            }
         }
         // A node without space still finds out whether there is anything to read.
-        let may_ask = replica.space == Space::Enough || !bootstrap.has_news;
-        may_ask.then(|| Next::Fetch(bootstrap.ask(now, settings.topology.epoch, out)))
+        if replica.space != Space::Enough && bootstrap.has_news {
+            return None;
+        }
+        let epoch = settings.topology.epoch;
+        bootstrap.tend(now, epoch, out);
+        let pages = jobs.allows(now.mono_us).then(|| bootstrap.ask(now, self.can_spare))?;
+        if self.can_spare {
+            return (!pages.is_empty()).then_some(Next::Fetch(pages));
+        }
+        for Page { peer, id, after, only_gained, .. } in pages {
+            out.push(Effect::Send {
+                to: peer,
+                message: Message::Fetch { id, epoch, after, only_gained },
+            });
+        }
+        None
     }
 }

@@ -25,6 +25,7 @@ use crate::table::Table;
 use crate::{Effect, Ticket, storage};
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use quorate_api::Message;
+use quorate_api::jobs::Job;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -41,6 +42,9 @@ const AT_ONCE: usize = 4;
 const WAITING: usize = 16_384;
 /// A comparison that an operator has asked for begins again if it has not ended after this time.
 const AGAIN_US: u64 = 1_000_000;
+/// So many periodic comparisons in a row leave out the peers whose hints are being delivered. They
+/// would only find the same keys.
+const POSTPONED: u32 = 10;
 
 pub(super) struct AntiEntropy {
     /// When to begin the next comparison.
@@ -52,6 +56,7 @@ pub(super) struct AntiEntropy {
     /// local, so a record that has crossed once spreads from there.
     latest: [NodeId; 2],
     is_remote_turn: bool,
+    postponed: u32,
     reading: Table<Task>,
     waiting: VecDeque<Task>,
 }
@@ -105,6 +110,7 @@ impl AntiEntropy {
             hurried,
             latest: [NodeId(0); 2],
             is_remote_turn: false,
+            postponed: 0,
             reading,
             waiting,
         }
@@ -120,8 +126,9 @@ impl AntiEntropy {
     }
 
     /// Begins a comparison with the next peer, if it is time.
-    pub fn go_on(&mut self, ctx: &mut StepContext) {
+    pub fn go_on(&mut self, ctx: &mut StepContext, gets_hints: impl Fn(NodeId) -> bool) {
         self.hurried.retain(|peer, _| ctx.membership.health(*peer).is_alive());
+        self.read_waiting(ctx);
         if !self.waiting.is_empty() {
             return;
         }
@@ -142,7 +149,10 @@ impl AntiEntropy {
         let own = ctx.settings.id;
         let peers = ctx.settings.topology.members.iter().map(|member| member.id);
         let peers = peers.filter(|id| *id != own && ctx.membership.health(*id).is_alive());
-        let peers: BTreeSet<NodeId> = peers.collect();
+        let mut peers: BTreeSet<NodeId> = peers.collect();
+        let postpones = self.postponed < POSTPONED && peers.iter().any(|id| gets_hints(*id));
+        self.postponed = if postpones { self.postponed + 1 } else { 0 };
+        peers.retain(|id| !postpones || !gets_hints(*id));
         let (is_split, locations) =
             (ctx.settings.replication.is_per_center(), &ctx.routing.locations);
         let is_remote = |id: NodeId| is_split && !locations.are_together(id, own);
@@ -195,19 +205,29 @@ impl AntiEntropy {
         self.read(ctx, Task::new(peer, range, reason, salt));
     }
 
-    /// Reads the records of a range, or later if too many are being read. If too many wait, the
-    /// next comparison will find the range again.
+    /// Reads the records of a range when it is its turn. If too many wait, the next comparison will
+    /// find the range again.
     fn read(&mut self, ctx: &mut StepContext, task: Task) {
-        if self.reading.len() < AT_ONCE || task.begun.is_some() {
+        if task.begun.is_some() {
+            self.waiting.push_front(task);
+        } else if self.waiting.len() < WAITING {
+            self.waiting.push_back(task);
+        } else {
+            ctx.counters.differing_keys += 1;
+        }
+        self.read_waiting(ctx);
+    }
+
+    fn read_waiting(&mut self, ctx: &mut StepContext) {
+        while self.reading.len() < AT_ONCE
+            && ctx.jobs.allows(ctx.now.mono_us)
+            && let Some(task) = self.waiting.pop_front()
+        {
             let (first, until) = storage::records_in(task.range);
             let after = task.begun.as_ref().map_or(first, |(last, _)| last.clone());
             let ticket = self.reading.insert(task);
             let (limit, bytes) = (RECORDS, BYTES);
             ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
-        } else if self.waiting.len() < WAITING {
-            self.waiting.push_back(task);
-        } else {
-            ctx.counters.differing_keys += 1;
         }
     }
 
@@ -223,9 +243,7 @@ impl AntiEntropy {
         result: Result<Vec<(Bytes, Bytes)>, String>,
     ) -> Option<(NodeId, Vec<Bytes>)> {
         let task = self.reading.remove(ticket)?;
-        if let Some(next) = self.waiting.pop_front() {
-            self.read(ctx, next);
-        }
+        self.read_waiting(ctx);
         let found = result.ok()?;
         let Task { peer, range, reason, salt, begun, is_cut } = task;
         let size: usize = found.iter().map(|(key, record)| key.len() + record.len()).sum();
@@ -310,6 +328,7 @@ fn list(
     let mut hashes = BytesMut::with_capacity(4 + 4 * records.len());
     [salt.0].iter().chain(records).for_each(|hash| hashes.put_u32(*hash));
     ctx.counters.comparison_bytes += hashes.len() as u64;
+    ctx.jobs.cost(Job::Repair).sent.add(records.len(), hashes.len());
     let (epoch, hashes) = (ctx.routing.epoch(), hashes.freeze());
     ctx.send(peer, Message::Records { epoch, range, hashes, lacks });
 }

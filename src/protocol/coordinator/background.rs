@@ -7,7 +7,7 @@ use super::stand_ins::may_go;
 use super::{ClientRequest, Coordinator, Purpose};
 use crate::step_context::StepContext;
 use crate::{Counters, Ticket, storage};
-use quorate_api::Message;
+use quorate_api::{Message, jobs};
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
 
@@ -21,7 +21,15 @@ impl Coordinator {
     /// Repairs owners that missed writes, if some are up again.
     pub fn hand_off(&mut self, ctx: &mut StepContext) {
         self.handoff.go_on(ctx);
-        self.stand_ins.go_on(ctx);
+        self.hand_back(ctx);
+    }
+
+    /// Reads the next copies for other owners, once the budget allows it.
+    pub(super) fn hand_back(&mut self, ctx: &mut StepContext) {
+        match ctx.jobs.allows(ctx.now.mono_us) {
+            true => self.stand_ins.go_on(ctx),
+            false => self.handoff.waits_for_budget = true,
+        }
     }
 
     /// Nodes that may lack writes, by the hints and the copies on this one, and for how long.
@@ -41,7 +49,7 @@ impl Coordinator {
         if self.handoff.is_surveying {
             return self.handoff.surveyed(ctx, hints);
         }
-        let Some((node, keys)) = self.handoff.found(hints) else {
+        let Some((node, keys)) = self.handoff.found(ctx.now.mono_us, hints) else {
             // A data centre returns with many nodes, which must not wait for a gossip round each.
             if ctx.settings.replication.is_per_center() && self.handoff.has_served_latest() {
                 self.handoff.go_on(ctx);
@@ -69,27 +77,35 @@ impl Coordinator {
             let purpose = Purpose::HandBack { is_last: may_go(ctx, &key) };
             self.gather(ctx, ClientRequest::internal(key), purpose, Some(copy));
         }
-        self.stand_ins.go_on(ctx);
+        self.hand_back(ctx);
     }
 
-    /// Removes tombstones that all owners have, if it is time.
-    pub fn collect(&mut self, ctx: &mut StepContext) {
-        self.collection.go_on(ctx);
+    /// Does what is due at a judgement.
+    pub fn tend(&mut self, ctx: &mut StepContext) {
+        self.anti_entropy.go_on(ctx, |peer| self.handoff.is_delivering_to(peer));
+        self.collection.tend(ctx);
+        self.check_tombstones(ctx);
+        if std::mem::take(&mut self.handoff.waits_for_budget) {
+            self.hand_off(ctx);
+        }
     }
 
-    /// Notes of tombstones were read: checks those that are due.
-    fn tombstones(&mut self, ctx: &mut StepContext, notes: Entries) {
-        for key in self.collection.found(ctx, notes) {
+    /// Reads the keys from their owners whose notes are due.
+    pub(super) fn check_tombstones(&mut self, ctx: &mut StepContext) {
+        if std::mem::replace(&mut self.collection.is_beginning, true) {
+            return;
+        }
+        while let Some(key) = self.collection.next(ctx) {
             let purpose = Purpose::Collect { epoch: ctx.routing.epoch(), asked: 0 };
             self.gather(ctx, ClientRequest::internal(key), purpose, None);
         }
-        self.collection.catch_up(ctx);
+        self.collection.is_beginning = false;
     }
 
-    /// Compares the records of this node with those of another owner, if it is time.
-    pub fn compare_records(&mut self, ctx: &mut StepContext) {
-        self.anti_entropy.go_on(ctx);
-        self.scrub.go_on(ctx);
+    /// How far the passes through notes and hints are.
+    pub fn progress(&self) -> [(jobs::Job, Option<f64>); 2] {
+        let (notes, hints) = (self.collection.progress(), self.handoff.progress());
+        [(jobs::Job::Tombstones, notes), (jobs::Job::Handoff, hints)]
     }
 
     /// Compares the records with those of all other owners, without waiting for the time of each.
@@ -100,7 +116,7 @@ impl Coordinator {
     }
 
     pub fn is_comparing(&self) -> bool {
-        self.anti_entropy.is_hurrying() || self.scrub.is_running()
+        self.anti_entropy.is_hurrying()
     }
 
     /// A peer compares its records with those of this node.
@@ -118,11 +134,19 @@ impl Coordinator {
 
     /// Records were read: hints, or a range in which this node and another owner differ.
     pub fn scanned(&mut self, ctx: &mut StepContext, ticket: Ticket, page: Entries) {
+        let job = match Job::of(ticket) {
+            Some(Job::Hints | Job::Copies) => jobs::Job::Handoff,
+            Some(Job::Tombstones) => jobs::Job::Tombstones,
+            None => jobs::Job::Repair,
+        };
+        ctx.jobs.read(job, ctx.now.mono_us, &page);
         match Job::of(ticket) {
             Some(Job::Hints) => self.hints(ctx, page),
             Some(Job::Copies) => self.copies(ctx, page),
-            Some(Job::Tombstones) => self.tombstones(ctx, page),
-            Some(Job::Scrub) => self.scrub.found(page),
+            Some(Job::Tombstones) => {
+                self.collection.found(ctx, page);
+                self.check_tombstones(ctx);
+            }
             None => {
                 let Some((peer, keys)) = self.anti_entropy.found(ctx, ticket, page) else { return };
                 self.note_source(ctx, peer, true);

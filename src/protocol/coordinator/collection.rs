@@ -21,6 +21,11 @@
 //! After a pass through all notes, nothing is left that expires before the earliest of them. Up to
 //! then compactions may drop entries and whole tables. So the engine never goes by age alone.
 //!
+//! **Linearizable keys** go the same way, except that the reads compare accepted ballots and repair
+//! nothing: owners that differ get hints. An expired value first becomes a tombstone by Paxos. The
+//! [floor](crate::floor) keeps the promises. A failed proposal may leave a promise on any one
+//! owner, so the other owners take over what the first one has left for long.
+//!
 //! # Caveats
 //!
 //! * Nothing is removed while an owner is down, or while ranges move. With sloppy quorums every
@@ -28,106 +33,25 @@
 //!   nothing is removed while any node is down.
 //! * A node that knows its clock to be ahead removes nothing: live values look expired to it.
 //! * Only the wall clock puts new versions above a removed tombstone. If all clocks go back by two
-//!   graces, one that an owner has kept can replace a later write.
-//! * Linearizable keys keep their tombstones, since these contain the promises of Paxos. An expired
-//!   value becomes one when the first owner reads it, after one grace.
-//! * A node checks at most [`AT_ONCE`] keys, or [`AT_ONCE_BYTES`], between two judgements of the
-//!   failure detectors. Only a pass that is late goes as fast as the owners answer.
+//!   graces, one that an owner has kept can replace a later write, unless the key is linearizable.
+
+mod pass;
+
+pub(super) use pass::Collection;
 
 use super::gather::Gathered;
-use super::pager::{Entries, Job, Pager};
 use super::{Purpose, UNTRACKED};
-use crate::notes::{Found, Note, ended_ms};
+use crate::notes::{Found, Note, ended_ms, register_ended_ms};
 use crate::step_context::StepContext;
-use crate::{Branch, Effect, storage, summary};
+use crate::{Branch, acceptor};
 use bytes::Bytes;
+use quorate_api::cluster::MAINTENANCE;
 use quorate_api::{KeyRequest, Message};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{LOGICAL_BITS, Record};
-use std::collections::BTreeMap;
-
-/// Keys that are read at the same time.
-const AT_ONCE: usize = 512;
-const AT_ONCE_BYTES: u64 = 4 << 20;
-/// Notes that are looked at in one scan.
-const NOTES: usize = 4_096;
-
-#[derive(Default)]
-pub(super) struct Collection {
-    /// When the first pass began, since the clock was last known to be ahead.
-    started_us: Option<u64>,
-    /// When the next pass through all notes begins.
-    next_us: u64,
-    /// From then on this pass is late.
-    late_us: u64,
-    pager: Pager,
-    /// No note of this pass expires by then, in seconds since 1970.
-    expired_s: u64,
-    /// The keys that are being read, with their notes, and whether owners had to be repaired.
-    reading: BTreeMap<Bytes, (Note, bool)>,
-}
 
 impl Collection {
-    /// Looks at the next notes.
-    pub fn go_on(&mut self, ctx: &mut StepContext) {
-        self.started_us.take_if(|_| ctx.is_ahead);
-        let is_busy = self.pager.is_reading() || !self.reading.is_empty() || ctx.is_ahead;
-        if is_busy || ctx.now.mono_us < self.next_us || ctx.settings.next.is_some() {
-            return;
-        }
-        if !self.pager.has_begun() {
-            self.late_us = ctx.now.mono_us + u64::from(ctx.settings.timing.grace_ms()) * 250;
-            // Saves since the pass before expire later. So this pass may miss their notes.
-            self.expired_s = *ctx.expiry_floor_s;
-            *ctx.expiry_floor_s = self.expired_s.max(ctx.wall_ms() / 1_000);
-        }
-        self.pager.read(ctx, Job::Tombstones, storage::all_tombstones(), NOTES);
-    }
-
-    /// Goes on at once if this pass is late. Otherwise clients could delete faster than it removes.
-    pub fn catch_up(&mut self, ctx: &mut StepContext) {
-        if self.pager.has_begun() && ctx.now.mono_us > self.late_us {
-            self.go_on(ctx);
-        }
-    }
-
-    /// Some notes were read. Returns the keys that are to be read from all owners.
-    pub fn found(&mut self, ctx: &mut StepContext, notes: Entries) -> Vec<Bytes> {
-        let started_us = *self.started_us.get_or_insert(ctx.now.mono_us);
-        if notes.as_ref().is_ok_and(Vec::is_empty) {
-            ctx.out.push(Effect::Expire { up_to_s: self.expired_s });
-        }
-        let notes = self.pager.turn(notes);
-        if notes.is_empty() {
-            self.next_us = ctx.now.mono_us + u64::from(ctx.settings.timing.grace_ms()) * 250;
-        }
-        // Most places are for clients.
-        let at_once = AT_ONCE.min(ctx.settings.limits.in_flight.div_ceil(4));
-        let mut room_bytes = AT_ONCE_BYTES;
-        for (place, note) in notes {
-            let (record, mut note) = (storage::tombstone_record(&place), Note::decode(&note));
-            let key = storage::client_key(&record);
-            if note.is_of_a_fast_clock(ctx) {
-                (note.due_ms, note.found) = (0, Found::Nothing);
-                note.save(ctx, &record);
-            }
-            self.pager.after = Some(place);
-            if ctx.protocol_of(&key).is_removable() {
-                self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
-            }
-            let is_first = ctx.routing.owners(&key).first() == Some(&ctx.settings.id);
-            if is_first && note.is_due(ctx, started_us) {
-                room_bytes = room_bytes.saturating_sub(note.bytes);
-                self.reading.insert(key, (note, false));
-            }
-            if self.reading.len() == at_once || room_bytes == 0 {
-                break;
-            }
-        }
-        self.reading.keys().cloned().collect()
-    }
-
-    /// A read has ended. Returns the next one for its key, if more members must be asked.
+    /// A read has ended. Returns the next one for its key, if there must be another.
     pub fn read(
         &mut self,
         ctx: &mut StepContext,
@@ -136,59 +60,80 @@ impl Collection {
         result: Gathered,
         has_differed: bool,
     ) -> Option<Purpose> {
-        let Purpose::Collect { epoch, .. } = purpose else { return None };
-        if !ctx.protocol_of(key).is_removable() {
-            self.reading.remove(key);
-            self.catch_up(ctx);
-            return None;
-        }
+        let Purpose::Collect { epoch, .. } = purpose else {
+            // The write of the tombstone has made a new note.
+            return self.finish(key).and(None);
+        };
         let found =
             result.as_ref().ok().map(Option::as_ref).filter(|_| epoch == ctx.routing.epoch());
         // A repair is not synchronised, and that owner may have shown an old value until now.
-        if let Some((note, differed)) = self.reading.get_mut(key).filter(|_| has_differed) {
+        if let Some((note, differed)) = self.reading_mut(key).filter(|_| has_differed) {
             *differed = true;
             if matches!(note.found, Found::Equal { .. }) {
                 note.found = Found::Nothing;
                 note.save(ctx, &ctx.routing.storage_key(key));
             }
         }
-        if let Some(next) = found.and(purpose.next(ctx)) {
-            return Some(next);
+        let next = found.and_then(|record| match ctx.protocol_of(key).resolver() {
+            Some(_) => purpose.next(ctx),
+            None => {
+                ctx.is_past(record.and_then(acceptor::expires_at_ms)).then_some(Purpose::Expire)
+            }
+        });
+        if next.is_some() {
+            return next;
         }
-        self.ended(ctx, key, found);
-        self.catch_up(ctx);
+        let (note, differed) = self.finish(key)?;
+        let next = match found.filter(|_| !ctx.is_ahead) {
+            Some(record) => {
+                let next = decide(ctx, key, record, note, differed)?;
+                next.save(ctx, &ctx.routing.storage_key(key));
+                next
+            }
+            None => note,
+        };
+        pass::expect(ctx, key, &next);
         None
     }
+}
 
-    /// A key was read from all owners. `found` is None if some of them did not answer.
-    fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, found: Option<Option<&Record>>) {
-        let Some((note, differed)) = self.reading.remove(key) else { return };
-        let Some(record) = found.filter(|_| !ctx.is_ahead) else { return };
-        let (place, epoch) = (ctx.routing.storage_key(key), ctx.routing.epoch());
-        if let Some(record) = record.filter(|record| ctx.resolver_of(key).wants_pruning(record)) {
-            return prune(ctx, key, record, note).save(ctx, &place);
+/// A key was read from all owners. Returns its next note, unless it is removed.
+fn decide(
+    ctx: &mut StepContext,
+    key: &Bytes,
+    record: Option<&Record>,
+    note: Note,
+    differed: bool,
+) -> Option<Note> {
+    let (place, epoch) = (ctx.routing.storage_key(key), ctx.routing.epoch());
+    let protocol = ctx.protocol_of(key);
+    let (now_ms, grace_ms) = (ctx.wall_ms(), u64::from(ctx.settings.timing.grace_ms()));
+    let (hash, later) = (protocol.mark(&place, record), Note { due_ms: now_ms + grace_ms, ..note });
+    let ended_ms = match (protocol.resolver(), record) {
+        (Some(resolver), Some(record)) if resolver.wants_pruning(record) => {
+            return Some(prune(ctx, key, record, note));
         }
-        let hash = record.map_or(0, |record| summary::hash(&place, record.bytes()));
-        let Some(ended_ms) = record.and_then(|record| ended_ms(ctx, ctx.resolver_of(key), record))
-        else {
-            // The key has a value again, or nothing. Only the note must go.
-            return collect(ctx, ctx.settings.id, key, hash);
-        };
-        let (now_ms, grace_ms) = (ctx.wall_ms(), u64::from(ctx.settings.timing.grace_ms()));
-        let drift_ms = u64::from(ctx.settings.timing.max_clock_drift_ms);
-        // Any new write must get a higher timestamp than the tombstone.
-        let due_ms = ended_ms.saturating_add(grace_ms + drift_ms);
-        let next = if due_ms > now_ms || differed {
-            Note { due_ms, found: Found::Nothing, ..note }
-        } else if note.found != (Found::Equal { epoch, hash }) {
-            Note { due_ms: now_ms + grace_ms, found: Found::Equal { epoch, hash }, ..note }
-        } else {
-            ctx.reached(Branch::CollectedTombstone);
-            ctx.owners(key).as_slice().iter().for_each(|owner| collect(ctx, *owner, key, hash));
-            return;
-        };
-        next.save(ctx, &place);
+        (Some(resolver), _) => record.and_then(|record| ended_ms(ctx, resolver, record)),
+        (None, _) if differed || !ctx.is_active(MAINTENANCE) => return Some(later),
+        // Some owner may have a promise although this record has none.
+        (None, _) => record.map_or(Some(0), register_ended_ms),
+    };
+    let Some(ended_ms) = ended_ms else {
+        // The key has a value again, or nothing. Only the note must go.
+        collect(ctx, ctx.settings.id, key, hash);
+        return None;
+    };
+    let drift_ms = u64::from(ctx.settings.timing.max_clock_drift_ms);
+    // Any new write must get a higher timestamp than the tombstone.
+    let due_ms = ended_ms.saturating_add(grace_ms + drift_ms);
+    if due_ms > now_ms || differed {
+        return Some(Note { due_ms, found: Found::Nothing, ..note });
+    } else if note.found != (Found::Equal { epoch, hash }) {
+        return Some(Note { found: Found::Equal { epoch, hash }, ..later });
     }
+    ctx.reached(Branch::CollectedTombstone);
+    ctx.owners(key).as_slice().iter().for_each(|owner| collect(ctx, *owner, key, hash));
+    None
 }
 
 /// All owners have a record with a long context. Prunes it as far as the read before allows, and

@@ -10,6 +10,7 @@ use crate::key_protocol::KeyProtocol;
 use crate::routing::Set;
 use crate::step_context::StepContext;
 use bytes::Bytes;
+use quorate_api::jobs::Job;
 use quorate_api::{Failure, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -54,7 +55,7 @@ impl Completion {
                 Completion::Handoff { key, to, delivery, bytes: 0, silent }
             }
             Purpose::HandBack { .. } => Completion::HandBack { key, without: None },
-            Purpose::Collect { .. } => {
+            Purpose::Collect { .. } | Purpose::Expire => {
                 Completion::Collect { key, purpose, result: Err(failure), has_differed: false }
             }
             Purpose::Scan { scan, index } => Completion::Scan { scan, index, result: Err(failure) },
@@ -106,14 +107,11 @@ impl Coordinator {
         copy: Option<Record>,
     ) -> Result<Pending, Failure> {
         self.require_room(ctx)?;
-        let may_be_register = matches!(
-            purpose,
-            Purpose::Handoff { .. } | Purpose::Scan { .. } | Purpose::Collect { .. }
-        );
+        let may_be_register = !matches!(purpose, Purpose::HandBack { .. });
         if may_be_register && let KeyProtocol::Paxos { .. } = ctx.protocol_of(&request.key) {
             let request = ClientRequest { level: None, ..request };
             let proposal = Proposal::new(ctx, request, self.register_read(purpose), None)?;
-            return Ok(Pending::Proposal(proposal.gathering(ctx, purpose)));
+            return proposal.gathering(ctx, purpose).map(Pending::Proposal);
         }
         let level = self.background_level(purpose).or(request.level);
         let read = Read::new(ctx, ClientRequest { level, ..request }, purpose)?;
@@ -122,21 +120,37 @@ impl Coordinator {
         Ok(Pending::Read(read.with_copy(copy)))
     }
 
+    /// Leaves a hint for each other owner. Its delivery also repairs this node.
+    fn repair_register(&mut self, ctx: &mut StepContext, key: &[u8]) {
+        let own = ctx.settings.id;
+        for owner in ctx.routing.owners(key).iter().filter(|id| **id != own) {
+            self.handoff.note(ctx, *owner, key);
+        }
+    }
+
     /// Hands a completion to its job.
     pub(super) fn complete(&mut self, ctx: &mut StepContext, completion: Completion) {
         match completion {
             Completion::Handoff { key, to, delivery, bytes, silent } => {
-                self.handoff.saw(bytes, silent);
+                ctx.jobs.pay(ctx.now.mono_us, 1, bytes);
+                if delivery == Delivery::Done {
+                    ctx.jobs.cost(Job::Handoff).sent.add(1, bytes);
+                }
+                self.handoff.saw(ctx.now.mono_us, bytes, silent);
                 self.handoff.ended(ctx, to, &key, delivery);
                 self.handoff.go_on(ctx);
             }
             Completion::HandBack { key, without } => {
                 self.stand_ins.ended(ctx, &key, without);
-                self.stand_ins.go_on(ctx);
+                self.hand_back(ctx);
             }
             Completion::Collect { key, purpose, result, has_differed } => {
-                if let Some(next) = self.collection.read(ctx, &key, purpose, result, has_differed) {
-                    self.gather(ctx, ClientRequest::internal(key), next, None);
+                if has_differed && ctx.protocol_of(&key).resolver().is_none() {
+                    self.repair_register(ctx, &key);
+                }
+                match self.collection.read(ctx, &key, purpose, result, has_differed) {
+                    Some(next) => self.gather(ctx, ClientRequest::internal(key), next, None),
+                    None => self.check_tombstones(ctx),
                 }
             }
             Completion::Scan { scan, index, result } => self.touch(ctx, scan, |pending, ctx| {

@@ -35,8 +35,10 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 /// The ticket of scans and saves of hints. Those of replicas are greater.
 pub const HINTS: Ticket = Job::Hints as Ticket;
 
-/// Keys that are repaired at the same time.
-const AT_ONCE: usize = 64;
+/// The least and the most keys that are repaired at the same time. In between there is one for each
+/// [`KEY_US`] that a repair takes, so that a distant node is repaired as fast as a near one.
+const AT_ONCE: [usize; 2] = [64, 2_048];
+const KEY_US: u64 = 100;
 /// Fewer are if their records may have more bytes than this together.
 const AT_ONCE_BYTES: usize = 8 << 20;
 
@@ -73,6 +75,8 @@ pub(crate) struct Handoff {
     /// Whether no node is repaired, because somebody has asked for that.
     pub is_paused: bool,
     pub space: Space,
+    /// It goes on at the next judgement.
+    pub waits_for_budget: bool,
     /// The node of the latest pass. Others come first, so that one that cannot be repaired delays
     /// none of them.
     latest: NodeId,
@@ -113,12 +117,25 @@ struct Pass {
     silent: BTreeSet<NodeId>,
     /// The size of the largest record that was repaired lately. It halves with each scan.
     largest_bytes: usize,
+    /// When the latest repairs began, and how long the fastest one of the pass took.
+    began_us: u64,
+    fastest_us: Option<u64>,
 }
 
 impl Pass {
     fn new(node: NodeId) -> Pass {
         let (pager, needs_another, has_skipped, silent) = Default::default();
-        Pass { node, pager, needs_another, has_skipped, silent, largest_bytes: 0 }
+        let (largest_bytes, began_us, fastest_us) = Default::default();
+        Pass {
+            node,
+            pager,
+            needs_another,
+            has_skipped,
+            silent,
+            largest_bytes,
+            began_us,
+            fastest_us,
+        }
     }
 }
 
@@ -135,6 +152,7 @@ impl Handoff {
             now_us,
             is_paused: false,
             space: Space::Enough,
+            waits_for_budget: false,
             latest: NodeId(0),
             present: None,
             turn_ends_us: 0,
@@ -162,6 +180,19 @@ impl Handoff {
 
     pub fn has_hints_for(&self, node: NodeId) -> bool {
         self.nodes.contains_key(&node)
+    }
+
+    /// Whether a pass through the hints for this node is under way.
+    pub fn is_delivering_to(&self, node: NodeId) -> bool {
+        self.suspended.contains_key(&node)
+            || self.present.as_ref().is_some_and(|it| it.node == node)
+    }
+
+    /// How far the slowest pass is.
+    pub fn progress(&self) -> Option<f64> {
+        let cursors =
+            self.present.iter().chain(self.suspended.values()).flat_map(|it| &it.pager.after);
+        cursors.map(|at| storage::share_before(&storage::hinted_record(at))).reduce(f64::min)
     }
 
     /// Nodes that may lack writes.
@@ -242,6 +273,10 @@ impl Handoff {
             return;
         }
         let now_us = ctx.now.mono_us;
+        if !ctx.jobs.allows(now_us) {
+            self.waits_for_budget = true;
+            return;
+        }
         let over =
             self.present.take_if(|pass| !pass.pager.is_reading() && now_us >= self.turn_ends_us);
         self.suspended.extend(over.map(|pass| (pass.node, pass)));
@@ -265,8 +300,9 @@ impl Handoff {
             self.present = resumed.or(Some(Pass { pager, needs_another, largest_bytes, ..pass }));
         }
         let Some(pass) = self.present.as_mut().filter(|it| !it.pager.is_reading()) else { return };
+        let most = ((pass.fastest_us.unwrap_or(0) / KEY_US) as usize).clamp(AT_ONCE[0], AT_ONCE[1]);
         // Clients need places, too.
-        let most = ctx.settings.limits.in_flight.div_ceil(4).clamp(1, AT_ONCE);
+        let most = ctx.settings.limits.in_flight.div_ceil(4).clamp(1, most);
         let limit = (AT_ONCE_BYTES / pass.largest_bytes.max(1)).clamp(1, most);
         pass.largest_bytes /= 2;
         pass.pager.read(ctx, Job::Hints, storage::hints_of(pass.node), limit);
@@ -279,8 +315,9 @@ impl Handoff {
     }
 
     /// Hints were read. Returns the node, and the keys to repair.
-    pub fn found(&mut self, hints: Entries) -> Option<(NodeId, Vec<Bytes>)> {
+    pub fn found(&mut self, now_us: u64, hints: Entries) -> Option<(NodeId, Vec<Bytes>)> {
         let pass = self.present.as_mut()?;
+        pass.began_us = now_us;
         pass.needs_another |= hints.is_err();
         let hints = pass.pager.turn(hints);
         if hints.is_empty() {
@@ -318,8 +355,10 @@ impl Handoff {
     }
 
     /// A repair has read a record of this size, and has waited in vain for these owners.
-    pub fn saw(&mut self, bytes: usize, silent: Vec<NodeId>) {
+    pub fn saw(&mut self, now_us: u64, bytes: usize, silent: Vec<NodeId>) {
         if let Some(pass) = &mut self.present {
+            let took_us = (bytes > 0).then(|| now_us.saturating_sub(pass.began_us));
+            pass.fastest_us = pass.fastest_us.into_iter().chain(took_us).min();
             pass.largest_bytes = pass.largest_bytes.max(bytes);
             pass.silent.extend(silent);
         }
@@ -368,10 +407,10 @@ mod tests {
     #[test]
     fn a_node_is_settled_once_no_hint_is_left_but_not_if_they_cannot_be_read() {
         let mut handoff = scanning(2);
-        assert_eq!(handoff.found(Err("unreadable".to_string())), None);
+        assert_eq!(handoff.found(0, Err("unreadable".to_string())), None);
         assert!(handoff.present.is_none() && handoff.nodes.contains_key(&NodeId(2)));
         let mut handoff = scanning(2);
-        assert_eq!(handoff.found(Ok(Vec::new())), None);
+        assert_eq!(handoff.found(0, Ok(Vec::new())), None);
         assert!(handoff.present.is_none() && !handoff.nodes.contains_key(&NodeId(2)));
     }
 

@@ -37,7 +37,6 @@ mod register;
 mod request;
 mod restore;
 mod scan;
-mod scrub;
 mod stand_ins;
 mod turns;
 mod write;
@@ -99,7 +98,6 @@ pub(super) struct Coordinator {
     /// Nodes whose hints all name writes that an owner in this data centre has.
     repairable_here: BTreeSet<NodeId>,
     anti_entropy: AntiEntropy,
-    pub scrub: scrub::Scrub,
     collection: Collection,
     pub stand_ins: StandIns,
     /// Used by `sweep` alone. It is stored here to reuse its memory.
@@ -128,7 +126,6 @@ impl Coordinator {
             rebuilds: BTreeMap::new(),
             handoff: Handoff::new(now_us, sequence, members),
             anti_entropy: AntiEntropy::new(sequence),
-            scrub: scrub::Scrub::default(),
             collection: Collection::default(),
             stand_ins: StandIns::default(),
             due: Vec::new(),
@@ -350,10 +347,18 @@ impl Coordinator {
         self.age_requests(ctx, self.pending.ids(), by_us);
     }
 
-    /// Lets some requests time out now. `ends` gets the key of each, or None for a scan.
-    pub fn end_requests(&mut self, ctx: &mut StepContext, ends: impl Fn(Option<&Bytes>) -> bool) {
+    /// Lets the requests for some keys time out now, and the scans of some prefixes.
+    pub fn end_requests(
+        &mut self,
+        ctx: &mut StepContext,
+        keys: impl Fn(&[u8]) -> bool,
+        prefixes: impl Fn(&[u8]) -> bool,
+    ) {
         let mut ids = self.pending.ids();
-        ids.retain(|id| self.pending.get_mut(*id).is_some_and(|it| ends(it.key())));
+        ids.retain(|id| match self.pending.get_mut(*id) {
+            Some(Pending::Scan(scan)) => prefixes(scan.prefix()),
+            other => other.and_then(|it| it.key()).is_some_and(|key| keys(key)),
+        });
         self.age_requests(ctx, ids, u64::MAX);
     }
 

@@ -13,12 +13,11 @@ pub enum Job {
     Hints = 1,
     Tombstones = 2,
     Copies = 3,
-    Scrub = 5,
 }
 
 impl Job {
     pub fn of(ticket: Ticket) -> Option<Job> {
-        let all = [Job::Hints, Job::Tombstones, Job::Copies, Job::Scrub];
+        let all = [Job::Hints, Job::Tombstones, Job::Copies];
         all.into_iter().find(|job| *job as Ticket == ticket)
     }
 }
@@ -53,7 +52,7 @@ impl Pager {
         }
         let bytes = match job {
             Job::Hints | Job::Tombstones => 1 << 20,
-            Job::Copies | Job::Scrub => 4 << 20,
+            Job::Copies => 4 << 20,
         };
         let (ticket, after) = (job as Ticket, self.after.clone().unwrap_or(first));
         ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });

@@ -185,11 +185,24 @@ impl Proposal {
     }
 
     /// A get on behalf of a job.
-    pub fn gathering(mut self, ctx: &StepContext, purpose: Purpose) -> Proposal {
-        let Purpose::Handoff { to } = purpose else { return Proposal { purpose, ..self } };
-        self.command.action = Action::Repair;
-        let repair = Some(Repair { to, bytes: 0 });
-        Proposal { purpose, repair, patience_us: ctx.attempt_us(), ..self }
+    pub fn gathering(mut self, ctx: &StepContext, purpose: Purpose) -> Result<Proposal, Failure> {
+        match purpose {
+            Purpose::Handoff { to } => {
+                self.command.action = Action::Repair;
+                (self.repair, self.patience_us) = (Some(Repair { to, bytes: 0 }), ctx.attempt_us());
+            }
+            Purpose::Collect { .. } => {
+                (self.quorum, self.patience_us) = (Quorum::all(&self.owners), ctx.attempt_us());
+                self.quorum.require(ctx.membership.alive(&self.owners))?;
+            }
+            _ => {}
+        }
+        Ok(Proposal { purpose, ..self })
+    }
+
+    /// Whether it only finds out if all owners have accepted the same value. It never proposes.
+    fn is_census(&self) -> bool {
+        matches!(self.purpose, Purpose::Collect { .. })
     }
 
     /// Whether it may share a round with others.
@@ -319,6 +332,12 @@ impl Proposal {
             self.stop_reading();
         }
         let has_majority = self.quorum.is_met(self.current.answered);
+        if let (Phase::Reading(latest), true) = (&self.phase, self.is_census()) {
+            if has_majority {
+                self.conclude(ctx, latest.record.clone(), Reply::Read(Default::default()));
+            }
+            return;
+        }
         if has_majority && !had_majority {
             self.note_round_trip(ctx);
         }
@@ -449,17 +468,15 @@ impl Proposal {
             (Purpose::Scan { scan, index }, _) => {
                 Completion::Scan { scan, index, result: Ok(record) }
             }
-            (purpose @ Purpose::Collect { .. }, reply) => {
+            (purpose @ (Purpose::Collect { .. } | Purpose::Expire), reply) => {
                 let result = match reply {
                     Reply::Failed(failure) => Err(failure),
                     _ => Ok(record),
                 };
-                Completion::Collect {
-                    key: self.key().clone(),
-                    purpose,
-                    result,
-                    has_differed: false,
-                }
+                let all = self.owners.all();
+                let are_equal = matches!(&self.phase, Phase::Reading(it) if it.holders == all);
+                let has_differed = self.is_census() && result.is_ok() && !are_equal;
+                Completion::Collect { key: self.key().clone(), purpose, result, has_differed }
             }
             (_, reply) => {
                 conclude(ctx, self.client.tag, self.client.kind, reply);

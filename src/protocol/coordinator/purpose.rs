@@ -31,6 +31,8 @@ pub enum Purpose {
     /// If all owners have the same tombstone, it can be removed. Earlier reads in this epoch have
     /// asked so many members for old copies.
     Collect { epoch: u64, asked: usize },
+    /// The expired value of a linearizable key becomes a tombstone.
+    Expire,
 }
 
 impl Purpose {
@@ -80,7 +82,7 @@ impl Purpose {
                     "this node does not own the key; allowed at level own: {owners}"
                 )));
             }
-            Purpose::Reply | Purpose::Scan { .. } => at(settings.read_level())?,
+            Purpose::Reply | Purpose::Scan { .. } | Purpose::Expire => at(settings.read_level())?,
             // Owners that a later read asks must also take part. Otherwise it could find a version
             // that the delete has missed.
             Purpose::Delete => {

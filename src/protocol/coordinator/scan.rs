@@ -137,6 +137,10 @@ impl Scan {
         !matches!(self.phase, Phase::Replied)
     }
 
+    pub fn prefix(&self) -> &[u8] {
+        &self.query.prefix
+    }
+
     pub fn copies_records(&self) -> bool {
         self.query.detail == Detail::Records
     }

@@ -13,7 +13,7 @@ use crate::topology::{ClusterState, EpochState};
 use crate::view::View;
 use crate::{Effect, Space};
 use quorate_api::Message;
-use quorate_api::cluster::{Agreement, Features, InactiveFeature};
+use quorate_api::cluster::{Agreement, Features, InactiveFeature, MAINTENANCE};
 use quorate_api::extension::{Extension, Offer};
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const REPEAT_US: u64 = 1_000_000;
 /// An older offer does not count: its sender may have been rolled back.
 const VALID_US: u64 = 3 * REPEAT_US;
+/// Between two looks at whether the summary is too coarse.
+const REFINEMENT_US: u64 = 5_000_000;
 
 #[derive(Default)]
 pub(super) struct Negotiation {
@@ -33,6 +35,7 @@ pub(super) struct Negotiation {
     offers: BTreeMap<NodeId, (Offer, u64)>,
     sent: Option<(Offer, u64)>,
     next_proposal_us: u64,
+    next_refinement_us: u64,
 }
 
 impl Negotiation {
@@ -178,6 +181,25 @@ impl Epochs {
         agreement.revision = revision + 1;
         agreement.features.extend(features);
         Ok(agreement)
+    }
+
+    pub fn is_active(&self, feature: &str) -> bool {
+        self.negotiation.is_active(feature)
+    }
+
+    /// Proposes finer summaries, if this node's has outgrown its records.
+    pub fn refine(&mut self, view: &View, wanted: impl FnOnce() -> Option<u8>) {
+        let is_calm =
+            self.proposed.is_none() && view.settings.next.is_none() && self.fenced().is_none();
+        if view.now_us < self.negotiation.next_refinement_us || !is_calm {
+            return;
+        }
+        self.negotiation.next_refinement_us = view.now_us + REFINEMENT_US;
+        if self.is_active(MAINTENANCE)
+            && let Some(steps) = wanted().filter(|_| view.is_ready())
+        {
+            self.revise(view, |next| next.refinement = steps);
+        }
     }
 
     pub fn offered(&mut self, view: &View, from: NodeId, offer: Offer, out: &mut Vec<Effect>) {

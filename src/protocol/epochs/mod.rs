@@ -30,7 +30,7 @@ use crate::view::View;
 use crate::{ClientTag, Effect};
 use bytes::Bytes;
 use quorate_api::cluster::SharedSettings;
-use quorate_api::extension::Extension;
+use quorate_api::extension::{Extension, Intent};
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 use std::collections::BTreeSet;
@@ -81,7 +81,7 @@ impl Proposed {
     fn key(&self) -> Bytes {
         let epoch = self.state.members.epoch;
         match self.is_first_agreement() {
-            true => [SYSTEM_PREFIX, format!("agreement/{epoch}").as_bytes()].concat().into(),
+            true => agreement_key(epoch),
             false => epoch_key(epoch),
         }
     }
@@ -89,6 +89,15 @@ impl Proposed {
 
 pub(crate) fn epoch_key(epoch: u64) -> Bytes {
     [SYSTEM_PREFIX, format!("epoch/{epoch}").as_bytes()].concat().into()
+}
+
+fn agreement_key(epoch: u64) -> Bytes {
+    [SYSTEM_PREFIX, format!("agreement/{epoch}").as_bytes()].concat().into()
+}
+
+/// The system keys on which the committee of an epoch votes.
+pub(crate) fn open_keys(epoch: u64) -> [Bytes; 2] {
+    [agreement_key(epoch), epoch_key(epoch + 1)]
 }
 
 impl Epochs {
@@ -157,6 +166,20 @@ impl Epochs {
     /// A request for this node's coordinator. Its reply must be passed to [`Self::decided`].
     pub fn take_request(&mut self) -> Option<Request> {
         self.request.take()
+    }
+
+    /// What that request would place, if it begins a move.
+    pub fn intent(&self, view: &View) -> Option<Intent> {
+        let state = &self.proposed.as_ref().filter(|_| self.request.is_some())?.state;
+        let next_factor = state.agreement.as_ref().and_then(|it| it.next_factor.clone());
+        let factor = next_factor.unwrap_or_else(|| view.settings.replication.factor());
+        Some(Intent::new(state.members.next.clone()?, factor))
+    }
+
+    /// Whether that request has waited until its epoch was decided. The present committee may know
+    /// nothing of that, and would decide it again.
+    pub fn is_overtaken(&self, view: &View) -> bool {
+        self.proposed.as_ref().is_some_and(|it| it.in_epoch != view.epoch())
     }
 
     /// Interprets that reply. [`Self::resume`] must follow once the decision is carried out.

@@ -1,63 +1,6 @@
 //! A node is made of parts that own their state. This module passes inputs and results between
 //! them.
 
-mod orders;
-mod purging;
-mod queries;
-mod receive;
-mod start;
-mod step;
-mod streaming;
-mod transition;
-
-use crate::audit::Audit;
-use crate::bootstrap::Intake;
-use crate::clock::Clock;
-use crate::coordinator::Coordinator;
-use crate::epochs::Epochs;
-use crate::keyspaces::Keyspaces;
-use crate::membership::{Membership, MembershipContext};
-use crate::peer_clocks::PeerClocks;
-use crate::purge::Purger;
-use crate::readiness::Hearsay;
-use crate::relay::Relays;
-use crate::replica::Replica;
-use crate::step_context::{Loopback, OWN_TAG, StepContext};
-use crate::summary::RecordSummary;
-use crate::suspension::Timekeeper;
-use crate::view::View;
-use crate::{Boot, Counters, Effect, Now, Routing, Setup};
-use quorate_strategies::handoff::HintKeeper;
-use std::sync::Arc;
-
-/// The whole protocol state of one node.
-pub struct Node {
-    coordinator: Coordinator,
-    replica: Replica,
-    pub(crate) membership: Membership,
-    epochs: Epochs,
-    intake: Intake,
-    purger: Purger,
-    relays: Relays,
-    time: Timekeeper,
-    peer_clocks: PeerClocks,
-    hearsay: Hearsay,
-    audit: Option<Box<Audit>>,
-
-    // What the parts share through a `StepContext`.
-    pub(crate) settings: Setup,
-    boot: Boot,
-    pub(crate) routing: Arc<Routing>,
-    keyspaces: Keyspaces,
-    hint_keeper: Box<dyn HintKeeper>,
-    keeps_copies: bool,
-    clock: Clock,
-    pub(crate) summary: RecordSummary,
-    counters: Counters,
-    expiry_floor_s: u64,
-    loopback: Loopback,
-}
-
 /// A function would borrow all of the node, also its `epochs`.
 macro_rules! view {
     ($node:ident) => {
@@ -77,6 +20,75 @@ macro_rules! view {
     };
 }
 
+mod maintenance;
+mod orders;
+mod proposing;
+mod purging;
+mod queries;
+mod receive;
+mod start;
+mod step;
+mod streaming;
+mod transition;
+
+use crate::audit::Audit;
+use crate::bootstrap::Intake;
+use crate::cleanup::Cleanup;
+use crate::clock::Clock;
+use crate::coordinator::Coordinator;
+use crate::dues::Dues;
+use crate::epochs::Epochs;
+use crate::floor::Floor;
+use crate::jobs::Jobs;
+use crate::keyspaces::Keyspaces;
+use crate::membership::{Membership, MembershipContext};
+use crate::peer_clocks::PeerClocks;
+use crate::placing::Placer;
+use crate::purge::Purger;
+use crate::readiness::Hearsay;
+use crate::relay::Relays;
+use crate::replica::Replica;
+use crate::step_context::{Loopback, StepContext};
+use crate::summary::RecordSummary;
+use crate::suspension::Timekeeper;
+use crate::view::View;
+use crate::{Boot, Counters, Effect, Now, Routing, Setup};
+use quorate_strategies::handoff::HintKeeper;
+use std::sync::Arc;
+
+/// The whole protocol state of one node.
+pub struct Node {
+    coordinator: Coordinator,
+    replica: Replica,
+    pub(crate) membership: Membership,
+    epochs: Epochs,
+    intake: Intake,
+    purger: Purger,
+    cleanup: Cleanup,
+    placer: Placer,
+    relays: Relays,
+    time: Timekeeper,
+    peer_clocks: PeerClocks,
+    hearsay: Hearsay,
+    audit: Option<Box<Audit>>,
+
+    // What the parts share through a `StepContext`.
+    pub(crate) settings: Setup,
+    boot: Boot,
+    pub(crate) routing: Arc<Routing>,
+    keyspaces: Keyspaces,
+    hint_keeper: Box<dyn HintKeeper>,
+    keeps_copies: bool,
+    clock: Clock,
+    pub(crate) summary: RecordSummary,
+    jobs: Jobs,
+    dues: Dues,
+    floor: Floor,
+    counters: Counters,
+    expiry_floor_s: u64,
+    loopback: Loopback,
+}
+
 impl Node {
     #[inline]
     fn view(&self) -> View<'_> {
@@ -91,10 +103,7 @@ impl Node {
         event: impl FnOnce(&mut Epochs, &View, &mut Vec<Effect>) -> T,
     ) -> T {
         let result = event(&mut self.epochs, &view!(self), out);
-        if let Some(request) = self.epochs.take_request() {
-            let (coordinator, _, mut ctx) = self.split(now, out);
-            coordinator.client(&mut ctx, OWN_TAG, request);
-        }
+        self.propose(now, out);
         for (to, vote) in self.epochs.take_votes() {
             self.split(now, out).2.send(to, vote);
         }
@@ -116,6 +125,10 @@ impl Node {
             hint_keeper: self.hint_keeper.as_ref(),
             keeps_copies: self.keeps_copies,
             summary: &mut self.summary,
+            jobs: &mut self.jobs,
+            dues: &mut self.dues,
+            floor: &mut self.floor,
+            agreement: self.epochs.agreement(),
             membership: &mut self.membership,
             clock: &mut self.clock,
             counters: &mut self.counters,

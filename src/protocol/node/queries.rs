@@ -125,7 +125,7 @@ impl Node {
             has_empty_disk: self.has_empty_disk(),
             outdated: self.outdated(),
             hints_paused: self.coordinator.handoff.is_paused,
-            is_comparing: self.coordinator.is_comparing(),
+            is_comparing: self.coordinator.is_comparing() || self.summary.is_scrubbing_on_order(),
             counters: self.counters.clone(),
         }
     }
@@ -255,10 +255,12 @@ impl Node {
     /// Whether the summary is not that of the records on its disk, although nothing is being saved.
     /// Anti-entropy would then see differences that are none, and miss others. For checks.
     pub fn has_wrong_summary(&self, records: &[(Bytes, Bytes)]) -> bool {
-        let is_settled =
-            self.summary.has_read_all() && self.in_flight().saves == 0 && !self.replica.read_only;
+        let is_settled = self.summary.has_read_all()
+            && self.in_flight().saves == 0
+            && !self.replica.read_only
+            && !self.is_purging();
         let digests =
             records.iter().map(|(key, it)| (key, self.keyspaces.protocol_at(key).digest(key, it)));
-        is_settled && !self.summary.matches(&self.settings, &self.routing, digests)
+        is_settled && !self.summary.matches(digests)
     }
 }

@@ -4,7 +4,7 @@ use crate::clock::Drift;
 use crate::membership::{self, Beat};
 use crate::peer_clocks::Sender;
 use crate::storage::SYSTEM_PREFIX;
-use crate::{Effect, Event, Node, Now, replica, suspension};
+use crate::{Effect, Event, Node, Now, suspension};
 use quorate_api::extension::Extension;
 use quorate_api::scan::ListRequest;
 use quorate_api::{Header, Message, Refused};
@@ -124,8 +124,9 @@ impl Node {
                 let copies_bytes = coordinator.stand_ins.bytes(ctx.counters);
                 replica.request(&mut ctx, (from, sender), message, copies_bytes);
             }
-            Message::Stored { id: replica::RESTORED, .. }
-            | Message::Refused { id: replica::RESTORED, .. } => self.intake.stored(now, &message),
+            Message::Stored { id, .. } | Message::Refused { id, .. } if self.intake.awaits(id) => {
+                self.intake.stored(&self.routing, now, id, &message);
+            }
             Message::Relay { request, record, others } => {
                 let write = (&request, &record);
                 self.relays.forward(&self.settings, now, (from, sender), write, &others, out);
@@ -212,6 +213,7 @@ impl Node {
                 }
             }
             Extension::Vote(vote) => self.vote(now, from, vote, out),
+            Extension::Intent(intent) => self.placer.prepare(&self.settings, &self.routing, intent),
             // A hello is for the shell.
             _ => {}
         }

@@ -1,7 +1,7 @@
 //! Creates a node, and tells it what its disk and its file hold.
 
 use super::{
-    Audit, Clock, Coordinator, Epochs, Intake, Keyspaces, Membership, RecordSummary, Relays,
+    Audit, Clock, Coordinator, Epochs, Intake, Jobs, Keyspaces, Membership, RecordSummary, Relays,
     Replica, Timekeeper,
 };
 use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, Setup, keeps_copies};
@@ -65,6 +65,11 @@ impl Node {
             relays: Relays::new(sequence),
             intake: Intake::new(),
             purger: Default::default(),
+            cleanup: Default::default(),
+            placer: Default::default(),
+            jobs: Jobs::new(&settings),
+            dues: Default::default(),
+            floor: Default::default(),
             expiry_floor_s: 0,
             counters: Default::default(),
             loopback: Default::default(),
@@ -76,6 +81,8 @@ impl Node {
             boot,
         };
         node.assess();
+        node.cleanup.begin(&node.settings, &node.routing);
+        node.floor.load(out);
         let (membership, mut ctx) = node.membership_context(now, out);
         membership.start(&mut ctx, drawn);
         node.fetch_new_ranges(now, out);

@@ -1,12 +1,15 @@
 //! Hands each input to the part of the node that it is for.
 
 use crate::bootstrap::PROGRESS;
+use crate::cleanup::CLEANUP;
 use crate::coordinator::{self, HINTS};
-use crate::epochs::{Epochs, NEXT_EPOCH, REFUSALS};
+use crate::epochs::{NEXT_EPOCH, REFUSALS};
+use crate::floor::FLOOR;
 use crate::key_protocol::KeyProtocol;
 use crate::peer_clocks::Sender;
 use crate::purge::PURGE;
 use crate::storage::SYSTEM_PREFIX;
+use crate::summary::SUMMARY;
 use crate::{ClientTag, Effect, Input, Node, Now, Timer};
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Operation, Reply, Request};
@@ -56,7 +59,7 @@ impl Node {
                 self.decide(now, out, |it, view, out| it.resize(view, tag, factor, change, out))
             }
             Input::CompareRecords => self.compare_records(),
-            Input::Scrub => self.coordinator.scrub.begin(),
+            Input::Scrub => self.summary.order_scrub(),
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
             Input::Stop => self.stop(now, out),
             Input::ReadOnly => self.replica.read_only = true,
@@ -72,6 +75,22 @@ impl Node {
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),
             Input::Disconnected { peer } => self.disconnected(now, peer, out),
+            Input::Loaded { .. }
+            | Input::Skipped { .. }
+            | Input::Scanned { .. }
+            | Input::Saved { .. } => self.stored(now, input, out),
+        }
+    }
+
+    /// Hands the result of a storage operation to the part that has asked for it.
+    #[inline]
+    fn stored(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
+        match input {
+            Input::Scanned { ticket: CLEANUP, .. } | Input::Saved { ticket: CLEANUP, .. } => {
+                self.cleaned(now, input, out)
+            }
+            Input::Scanned { ticket: SUMMARY, result } => self.summarized(now, result, out),
+            Input::Loaded { ticket: FLOOR, result } => self.floor.loaded(result),
             Input::Loaded { ticket: PURGE, .. }
             | Input::Scanned { ticket: PURGE, .. }
             | Input::Saved { ticket: PURGE, .. } => self.purged(now, input, out),
@@ -109,6 +128,7 @@ impl Node {
                     self.tell_complete();
                 }
             }
+            _ => {}
         }
     }
 
@@ -201,15 +221,7 @@ impl Node {
             Timer::Judge => {
                 let (membership, mut ctx) = self.membership_context(now, out);
                 membership.judgement_due(&mut ctx);
-                let (coordinator, replica, mut ctx) = self.split(now, out);
-                if !ctx.keyspaces.is_purging() {
-                    replica.summarize(&mut ctx);
-                    coordinator.compare_records(&mut ctx);
-                    coordinator.collect(&mut ctx);
-                }
-                self.tell_complete();
-                self.decide(now, out, Epochs::offer_features);
-                self.tend_keyspaces(now, out);
+                self.tend_jobs(now, out);
             }
         }
     }

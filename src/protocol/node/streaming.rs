@@ -14,11 +14,11 @@ impl Node {
 
     #[inline]
     pub(super) fn go_on_bootstrapping(&mut self, now: Now, out: &mut Vec<Effect>) {
-        if self.is_purging() {
+        if self.is_purging() || !self.floor.is_loaded() {
             return;
         }
-        let next = self.intake.go_on(&self.settings, &self.membership, &self.replica, now, out);
-        let Some(next) = next else { return };
+        let parts = (&self.membership, &self.replica, &self.jobs);
+        let Some(next) = self.intake.go_on(&self.settings, parts, now, out) else { return };
         let (_, replica, mut ctx) = self.split(now, out);
         match next {
             Next::Fetch(pages) => {
@@ -36,11 +36,14 @@ impl Node {
         &mut self,
         now: Now,
         from: NodeId,
-        message: Message,
+        mut message: Message,
         out: &mut Vec<Effect>,
     ) {
         let is_settled = now.mono_us >= self.epochs.settled_us() && !self.is_purging();
         let settled = is_settled.then_some(self.routing.epoch());
+        if let (Message::Fetched { records, .. }, true) = (&mut message, self.floor.is_loaded()) {
+            self.floor.detach(records, out);
+        }
         match message {
             Message::Fetch { id, epoch, after, only_gained } if settled == Some(epoch) => {
                 let page = Page { peer: from, id, after, through: None, only_gained };
@@ -58,11 +61,13 @@ impl Node {
                 );
             }
             Message::Fetched { .. } | Message::InEpoch { .. } => {
-                let records =
-                    self.intake.answered(&self.settings, &mut self.counters, now, from, message);
+                let (cluster, counts) =
+                    ((&self.settings.base, &*self.routing), (&mut self.counters, &mut self.jobs));
+                let page = self.intake.answered(cluster, counts, now, (from, message));
+                let Some((id, records)) = page else { return };
                 let (_, replica, mut ctx) = self.split(now, out);
-                for (key, record) in records.into_iter().flatten() {
-                    replica.restore(&mut ctx, &key, record);
+                for (key, record) in records {
+                    replica.restore(&mut ctx, id, &key, record);
                 }
             }
             Message::AskEpoch { id, epoch } => {
@@ -78,7 +83,7 @@ impl Node {
     pub(super) fn tell_complete(&mut self) {
         let (settings, epoch) = (&self.settings, self.routing.epoch());
         let leaves = |id| settings.is_leaving(id);
-        let is_clean = self.replica.unsaved_marks == 0 && self.summary.has_read_all();
+        let is_clean = self.replica.unsaved_marks == 0 && self.cleanup.is_done();
         let has_what_it_owns = !self.is_bootstrapping() && is_clean;
         let is_complete = if !self.keeps_copies {
             has_what_it_owns

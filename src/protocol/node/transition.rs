@@ -1,10 +1,10 @@
 //! Carries out what was decided: all parts of the node switch to an epoch in the same step.
 
 use crate::epochs::{Decision, Descent, Epochs};
-use crate::summary::RecordSummary;
 use crate::topology::{ClusterState, EpochState};
 use crate::{Effect, Event, Node, Now, purge};
 use quorate_api::Reply;
+use quorate_api::cluster::{MAINTENANCE, REPLICATION};
 use quorate_strategies::Member;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -89,11 +89,12 @@ impl Node {
                     .chain([&topology])
                     .all(|it| ids(&it.members) != ids(&state.members)));
         state.apply(&mut self.settings);
-        let routing = self.routing.following((&topology, next.as_ref()), &self.settings);
-        self.routing = Arc::new(routing);
+        let (before, prepared) = ((&topology, next.as_ref()), self.placer.known());
+        self.routing = Arc::new(self.routing.following(before, &self.settings, prepared));
         self.assess();
-        if !keeps_owners || !self.summary.has_read_all() || self.is_bootstrapping() {
-            self.summary = RecordSummary::new(&self.settings, &self.routing);
+        self.summary.follow(&self.settings, &self.routing);
+        if !keeps_owners {
+            self.cleanup.begin(&self.settings, &self.routing);
         }
         self.membership.follow(&self.settings, now);
         out.push(Effect::Event(Event::TopologyChanged { epoch: state.epoch }));
@@ -142,12 +143,21 @@ impl Node {
         let moves = |key: &[u8]| {
             purge::covers(&purges, key) || all.iter().any(|it| before.would_take(it, key))
         };
-        coordinator.end_requests(&mut ctx, |key| key.map_or(!purges.is_empty(), |it| moves(it)));
+        coordinator
+            .end_requests(&mut ctx, moves, |prefix| purges.iter().any(|it| it.overlaps(prefix)));
         self.load_keyspaces();
     }
 
     pub(super) fn load_keyspaces(&mut self) {
+        let locks = self.keyspaces.locks().to_vec();
         self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+        // A register is hashed differently. A creation has usually shown that there is no such key.
+        if locks != self.keyspaces.locks() && !self.replica.search.has_found_nothing(self.epoch()) {
+            self.summary.forget_all();
+        }
+        self.summary.refine(self.agreement().map_or(0, |it| it.refinement));
+        self.intake.can_spare = self.epochs.is_active(REPLICATION);
+        self.intake.can_pipeline = self.intake.can_spare && self.epochs.is_active(MAINTENANCE);
         self.load_purges();
         self.assess();
     }

@@ -2,7 +2,7 @@
 
 use super::arrivals::VersionId;
 use super::latch::{Job, Latch, Work};
-use super::{Change, Confirmation, RESTORED, Save, Saves, is_expired, refuse, tombstones};
+use super::{Change, Confirmation, Save, Saves, is_expired, refuse, tombstones};
 use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use crate::table::Table;
@@ -34,21 +34,21 @@ pub(super) fn make_change(
     key: &Bytes,
     work: Work,
 ) {
-    let Work { from, id, sent_us, expires_us, syncs, job } = work;
+    let Work { from, id, sent_us, expires_us, syncs, is_streamed, job } = work;
     let held_bytes = latch.record.as_ref().map_or(0, |record| record.bytes().len());
     let is_costly = held_bytes > LARGE_BYTES && matches!(job, Job::Apply { .. });
     let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
     let costs_us = if is_costly { (held_bytes / WASTED_BYTES_PER_US) as u64 } else { 0 };
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
-    } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *rewritten) && id != RESTORED {
+    } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *rewritten) && !is_streamed {
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let client_key = &key[storage::prefix_bytes(key)..];
     let (held, protocol) = (latch.record.as_ref(), ctx.protocol_of(client_key));
     let (mut token, mut newer_version, mut promises) = (None, None, false);
     // What replaces a lost disk or a damaged copy was written long before it comes.
-    let is_old = id == RESTORED || matches!(job, Job::Merge { replaces: Some(_), .. });
+    let is_old = is_streamed || matches!(job, Job::Merge { replaces: Some(_), .. });
     let brought = job.begins_a_write().then(|| job.bytes());
     let made = match job {
         Job::Apply { change, context, attempt } => {
@@ -59,9 +59,11 @@ pub(super) fn make_change(
         }
         Job::Prepare { ballot } => {
             promises = true;
-            acceptor::prepare(held, ballot)
+            protocol.admit(ctx, ballot).and_then(|()| acceptor::prepare(held, ballot))
         }
-        Job::Accept { ballot, record } => acceptor::accept(held, ballot, record),
+        Job::Accept { ballot, record } => {
+            protocol.admit(ctx, ballot).and_then(|()| acceptor::accept(held, ballot, record))
+        }
         Job::Merge { record, .. } => {
             if let Some((resolver, held)) = protocol.resolver().zip(held) {
                 let version = || VersionId::of(resolver, &record);
@@ -72,13 +74,11 @@ pub(super) fn make_change(
         }
         Job::Collect { hash } => return tombstones::collect(ctx, latch, saves, key, hash),
     };
-    // The limit is for users' data. An epoch must be decided whatever it is.
-    let is_system = matches!(protocol, KeyProtocol::Paxos { is_system: true });
-    let record = match made.and_then(|it| if is_system { Ok(it) } else { bounded(ctx, it, 1) }) {
+    let record = match made.and_then(|record| limited(ctx, protocol, record)) {
         // Answers with an unchanged record share its memory.
         Ok(record) => held.filter(|held| **held == record).cloned().unwrap_or(record),
         Err(reason) => {
-            if id == RESTORED {
+            if is_streamed {
                 ctx.out.push(Effect::Event(Event::TooLarge { key: storage::client_key(key) }));
             }
             *wasted_until_us = ctx.now.mono_us.max(*wasted_until_us) + costs_us;
@@ -163,6 +163,14 @@ fn save(
     }
     latch.record = Some(record);
     latch.saves += 1;
+}
+
+/// The size limit is for users' data. An epoch must be decided whatever it is.
+fn limited(ctx: &StepContext, protocol: KeyProtocol, record: Record) -> Result<Record, Refused> {
+    match protocol {
+        KeyProtocol::Paxos { is_system: true } => Ok(record),
+        _ => bounded(ctx, record, 1),
+    }
 }
 
 /// Refuses a record that is too large to be merged from so many `parts`.

@@ -16,7 +16,17 @@ pub(super) struct Work {
     pub expires_us: u64,
     /// Whether the answer waits for a synchronisation.
     pub syncs: bool,
+    /// The record comes from another owner, and must not be refused for overload.
+    pub is_streamed: bool,
     pub job: Job,
+}
+
+impl Work {
+    /// Without a deadline.
+    pub fn new(from: NodeId, id: RequestId, job: Job) -> Work {
+        let (sent_us, expires_us) = (u64::MAX, u64::MAX);
+        Work { from, id, sent_us, expires_us, syncs: false, is_streamed: false, job }
+    }
 }
 
 pub(super) enum Job {
@@ -28,7 +38,7 @@ pub(super) enum Job {
     Prepare { ballot: Ballot },
     /// Accept the value of a linearizable key.
     Accept { ballot: Ballot, record: Record },
-    /// Remove the record if it has this hash and shows no value.
+    /// Remove the record if it has this `KeyProtocol::mark` and shows no value.
     Collect { hash: u64 },
 }
 

@@ -32,13 +32,14 @@ mod change;
 mod damage;
 mod latch;
 mod listing;
+mod pages;
 mod reads;
 mod recount;
 mod scans;
 mod search;
 mod tombstones;
 
-use super::bootstrap::Page;
+use super::key_protocol::KeyProtocol;
 use super::peer_clocks::Sender;
 use super::step_context::StepContext;
 use super::storage::SYSTEM_PREFIX;
@@ -76,11 +77,8 @@ pub(super) struct Replica {
     /// Until [`storage::BOOTSTRAPPED`] is saved, what was streamed or removed may not be synced.
     pub unsaved_marks: usize,
     pub search: Search,
+    pages: pages::Pages,
 }
-
-/// The request id of records that this node has fetched from other owners. Requests of coordinators
-/// have greater ids.
-pub const RESTORED: RequestId = 1;
 
 /// The most that changes may bring while they wait for their records.
 const QUEUED_BYTES: usize = 128 << 20;
@@ -101,12 +99,10 @@ enum Load {
     Change { key: Bytes, first: Work },
     /// To answer a List.
     List { from: NodeId, request: Box<quorate_api::scan::ListRequest> },
-    /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
-    Fetch { page: Box<Page>, known: Bytes, epoch: u64, is_new: bool },
-    /// To tell a source what this node has of a page already.
-    Known { page: Box<Page>, epoch: u64 },
-    /// To fill the summary of all records, which is a new one in each epoch.
-    Summary { epoch: u64 },
+    /// To see whether a register without a value has its note.
+    Note { place: Bytes, record: Record },
+    /// For streaming.
+    Page(Box<pages::Reading>),
     /// To find keys under a fenced prefix.
     Search { epoch: u64 },
 }
@@ -190,6 +186,7 @@ impl Replica {
             space: Space::Enough,
             unsaved_marks: 0,
             search: Search::default(),
+            pages: Default::default(),
         }
     }
 
@@ -272,7 +269,8 @@ impl Replica {
         let asked = Asked { from, id, epoch, expires_us, syncs };
         match job {
             Some(job) => {
-                self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs, job })
+                let work = Work { sent_us, expires_us, syncs, ..Work::new(from, id, job) };
+                self.change(ctx, storage_key, work)
             }
             None if collects && !stand_in && ctx.keeps_copies => {
                 let key = storage::copy_key(&storage_key);
@@ -283,12 +281,10 @@ impl Replica {
         }
     }
 
-    /// Merges a record that this node has fetched from another owner.
-    pub fn restore(&mut self, ctx: &mut StepContext, key: &[u8], record: Record) {
-        let (from, storage_key) = (ctx.settings.id, ctx.routing.storage_key(key));
-        let job = Job::Merge { record, replaces: None };
-        let (id, sent_us, expires_us) = (RESTORED, u64::MAX, u64::MAX);
-        self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs: false, job });
+    /// Merges a record that this node has fetched from another owner, and answers itself.
+    pub fn restore(&mut self, ctx: &mut StepContext, id: RequestId, key: &[u8], record: Record) {
+        let work = Work::new(ctx.settings.id, id, Job::Merge { record, replaces: None });
+        self.change(ctx, ctx.routing.storage_key(key), Work { is_streamed: true, ..work });
     }
 
     /// Promises a ballot of a recovery, or accepts its `record`, as a system key's owner would.
@@ -303,8 +299,7 @@ impl Replica {
             return refuse(ctx, from, id, Refused::ReadOnly);
         }
         let job = record.map_or(Job::Prepare { ballot }, |record| Job::Accept { ballot, record });
-        let (storage_key, sent_us, expires_us) = (ctx.routing.storage_key(key), u64::MAX, u64::MAX);
-        self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs: false, job });
+        self.change(ctx, ctx.routing.storage_key(key), Work::new(from, id, job));
     }
 
     /// Whether the record or the copy of such a key is being changed.
@@ -327,9 +322,13 @@ impl Replica {
         job: &Option<Job>,
     ) -> Result<(), Refused> {
         let own_epoch = ctx.routing.epoch();
-        // A fence ends with the epoch, and a purge is worth the same retry.
-        let is_held_up =
-            job.is_some() && ctx.keyspaces.is_fenced(key) || ctx.keyspaces.is_void(key);
+        let lacks_floor = || {
+            !ctx.floor.is_loaded()
+                && matches!(ctx.protocol_of(key), KeyProtocol::Paxos { is_system: false })
+        };
+        // A fence ends with the epoch. A purge and the load of the floor are worth the same retry.
+        let is_held_up = job.is_some() && (ctx.keyspaces.is_fenced(key) || lacks_floor())
+            || ctx.keyspaces.is_void(key);
         if epoch != own_epoch || is_held_up {
             return Err(Refused::OtherEpoch { epoch: own_epoch });
         }
@@ -359,7 +358,7 @@ impl Replica {
     /// Makes a change, after loading the record if the key has no latch yet.
     fn change(&mut self, ctx: &mut StepContext, key: Bytes, mut work: Work) {
         let bytes = work.job.bytes();
-        if !room::has_room(self.queued_bytes, QUEUED_BYTES, bytes) && work.id != RESTORED {
+        if !room::has_room(self.queued_bytes, QUEUED_BYTES, bytes) && !work.is_streamed {
             return refuse(ctx, work.from, work.id, Refused::Overloaded);
         }
         let is_behind = self.queued_bytes + self.saves.bytes > BACKLOG_BYTES
@@ -396,14 +395,10 @@ impl Replica {
                 _ => refuse(ctx, asked.from, asked.id, Refused::Overloaded),
             },
             Some(Load::Read { asked, hash }) => self.answer(ctx, asked, hash, result),
-            Some(
-                Load::List { .. }
-                | Load::Fetch { .. }
-                | Load::Known { .. }
-                | Load::Summary { .. }
-                | Load::Search { .. },
-            )
-            | None => {}
+            Some(Load::Note { place, record }) if result == Ok(None) => {
+                tombstones::note_late(ctx, &place, &record);
+            }
+            _ => {}
         }
     }
 
@@ -451,7 +446,7 @@ impl Replica {
                         self.damage.was_whole(hash);
                         ctx.reached(Branch::NewActor);
                         ctx.clock.renew_actor();
-                        ctx.summary.forget(&ctx.settings.repair, &key);
+                        ctx.summary.forget(&key);
                     }
                     make_change(ctx, latch, &mut self.saves, &key, work);
                 }

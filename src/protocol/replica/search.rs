@@ -6,10 +6,8 @@ use crate::keyspaces::Tolerated;
 use crate::step_context::StepContext;
 use crate::{Effect, storage};
 use bytes::Bytes;
+use quorate_api::jobs::Job;
 use quorate_strategies::conflict::Record;
-
-const PAGE_RECORDS: usize = 4_096;
-const PAGE_BYTES: usize = 4 << 20;
 
 #[derive(Default)]
 pub struct Search {
@@ -19,10 +17,23 @@ pub struct Search {
     is_reading: bool,
     /// It has met what the fence does not tolerate.
     pub has_found: bool,
-    /// It has met something else under the prefix.
+    /// It has met something else under the prefix, or has not looked.
     pub has_remnants: bool,
     /// When it last made progress.
     pub moved_us: u64,
+}
+
+impl Search {
+    /// How far it is, if it runs in this epoch.
+    pub fn progress(&self, epoch: u64) -> Option<f64> {
+        let after = self.after.as_ref().filter(|_| self.epoch == epoch && !self.has_found);
+        after.map(|at| storage::share_before(at))
+    }
+
+    /// Whether it has shown in this epoch that the disk holds nothing at all under the prefix.
+    pub fn has_found_nothing(&self, epoch: u64) -> bool {
+        self.epoch == epoch && self.after.is_none() && !self.has_remnants
+    }
 }
 
 fn tolerated(ctx: &StepContext) -> Option<Tolerated> {
@@ -58,13 +69,19 @@ impl Replica {
             return;
         }
         if tolerated(ctx) == Some(Tolerated::Everything) {
-            self.search.after = None;
+            (self.search.after, self.search.has_remnants) = (None, true);
+            return;
+        }
+        if !ctx.jobs.allows(ctx.now.mono_us) {
+            // A pause for the budget is no stall.
+            self.search.moved_us = ctx.now.mono_us;
             return;
         }
         self.search.is_reading = true;
         let (ticket, until) =
             (self.loads.insert(Load::Search { epoch }), storage::all_tombstones().1);
-        ctx.out.push(Effect::Scan { ticket, after, until, limit: PAGE_RECORDS, bytes: PAGE_BYTES });
+        let (limit, bytes) = ctx.jobs.page();
+        ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
     }
 
     /// A page that could not be read is tried again at the next call of [`Self::search`].
@@ -72,13 +89,14 @@ impl Replica {
         &mut self,
         ctx: &mut StepContext,
         epoch: u64,
-        page: Option<Vec<(Bytes, Bytes)>>,
+        page: Result<Vec<(Bytes, Bytes)>, String>,
     ) {
+        ctx.jobs.read(Job::Search, ctx.now.mono_us, &page);
         if epoch != ctx.routing.epoch() {
             return;
         }
         self.search.is_reading = false;
-        let Some(page) = page else { return };
+        let Ok(page) = page else { return };
         for (place, stored) in &page {
             if ctx.keyspaces.is_fenced(&storage::subject(place)) {
                 let is_strict = tolerated(ctx) == Some(Tolerated::Nothing);

@@ -1,11 +1,13 @@
 //! A replica removes a record that all owners have confirmed.
 
-use super::Save;
 use super::latch::Latch;
+use super::{Load, Replica, Save};
+use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use crate::table::Table;
-use crate::{Effect, storage};
+use crate::{Effect, acceptor, notes, storage};
 use bytes::Bytes;
+use quorate_api::jobs::Job;
 use quorate_strategies::conflict::Record;
 
 /// Removes a tombstone or an expired value that all owners have, and its note; or the copy of a
@@ -15,24 +17,68 @@ pub fn collect(
     latch: &mut Latch,
     saves: &mut Table<Save>,
     place: &Bytes,
-    hash: u64,
+    mark: u64,
 ) {
-    let may_be_live = ctx.is_ahead && !storage::is_copy(place);
-    if latch.record.as_ref().map_or(0, |_| latch.hash) != hash || may_be_live {
+    let (protocol, is_copy) = (ctx.keyspaces.protocol_at(place), storage::is_copy(place));
+    let may_be_live = ctx.is_ahead && !is_copy;
+    if protocol.mark(place, latch.record.as_ref()) != mark || may_be_live {
         return;
     }
+    if let (KeyProtocol::Paxos { .. }, Some(record)) = (protocol, &latch.record) {
+        let (promised, _) = acceptor::ballots(record);
+        // A floor in the future would make each new key's first proposal fail.
+        let is_early = promised.number > ctx.clock.peek(ctx.now.wall_us);
+        match acceptor::has_value(record) {
+            true if acceptor::expires_at_ms(record).is_some() => return,
+            true => {}
+            false if is_early => return,
+            false => ctx.floor.raise(promised, ctx.out),
+        }
+    }
     ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
-    let is_over = |record: &mut Record| record.ends_at_ms().is_some() || storage::is_copy(place);
-    if latch.record.take_if(is_over).is_some() {
-        let hash = std::mem::take(&mut latch.hash);
-        if storage::is_copy(place) {
+    let is_over = |record: &mut Record| protocol.ends(record) || is_copy;
+    if let Some(record) = latch.record.take_if(is_over) {
+        let (hash, bytes) = (std::mem::take(&mut latch.hash), record.bytes().len());
+        if is_copy {
             ctx.counters.copies_returned += 1;
         } else {
             ctx.counters.collected += 1;
+            ctx.jobs.cost(Job::Tombstones).written.add(1, place.len() + bytes);
+            ctx.dues.discount(bytes as u64);
             ctx.summary.change(place, hash, 0);
         }
         latch.saves += 1;
         latch.last_save = saves.insert(Save::unasked(place));
         ctx.out.push(Effect::Remove { ticket: latch.last_save, key: place.clone() });
+    }
+}
+
+impl Replica {
+    /// A mere promise has no note, nor has a tombstone of an earlier release. So for each register
+    /// without a value in a page that is read anyway, this looks whether it has one.
+    pub fn find_unnoted(&mut self, ctx: &mut StepContext, page: &[(Bytes, Bytes)]) {
+        if ctx.keyspaces.locks().is_empty() {
+            return;
+        }
+        for (place, stored) in page {
+            if let protocol @ KeyProtocol::Paxos { .. } = ctx.keyspaces.protocol_at(place)
+                && let Ok(record) = Record::decode(stored.clone())
+                && protocol.ends(&record)
+                // The other places are for clients.
+                && self.loads.len() < self.limit / 2
+            {
+                let ticket = self.loads.insert(Load::Note { place: place.clone(), record });
+                let key = storage::tombstone_key(place);
+                ctx.out.push(Effect::Load { ticket, key, expires_us: u64::MAX });
+            }
+        }
+    }
+}
+
+/// A register was found without a note.
+pub fn note_late(ctx: &mut StepContext, place: &Bytes, record: &Record) {
+    let key = storage::client_key(place);
+    if ctx.routing.stores(ctx.settings.id, &key) && !ctx.keyspaces.is_void(&key) {
+        notes::note_register_anew(ctx, place, 0, record);
     }
 }

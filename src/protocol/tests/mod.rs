@@ -102,7 +102,7 @@ struct Cluster {
 }
 
 /// Settings of `n` copies on `members` nodes, with beats of 100 ms.
-fn settings(members: u64, n: usize) -> Settings {
+pub(crate) fn settings(members: u64, n: usize) -> Settings {
     let ids = (1..=members).map(NodeId);
     let detection = serde_json::json!(
         {"interval_ms": 100, "suspect_after_ms": 300, "down_after_ms": 600}

@@ -79,11 +79,11 @@ fn wait_exactly(poll: &Poll, limit: Duration) -> Duration {
 }
 
 impl Driver {
-    /// Runs until it is told to end.
+    /// Runs until it is told to end. Returns the node's summary as of the saves that it has queued.
     ///
     /// # Errors
     /// If the members of a new epoch cannot be written to disk.
-    pub fn run(mut self) -> Result<(), ServeError> {
+    pub fn run(mut self) -> Result<Option<Vec<u8>>, ServeError> {
         let (mut events, mut buffer) = (Events::with_capacity(ROUND), vec![0; READ_BYTES]);
         // Otherwise the kernel adds up to 50 µs to each delay of a link.
         quorate_platform::set_timer_slack(1_000);
@@ -124,7 +124,9 @@ impl Driver {
                 return Err(error);
             }
         }
-        Ok(())
+        self.carry_out();
+        self.storage.queue(&mut self.state.saves);
+        Ok(self.node.export_summary().filter(|_| !self.storage.commits_inline()))
     }
 
     /// Steps the node through what the ready sockets and the inbox have.

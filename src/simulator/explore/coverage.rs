@@ -56,6 +56,10 @@ features! {
     Drop "a dropped keyspace",
     Naming "a named data centre",
     Recovery "a recovery",
+    Scrub "a periodic scrub",
+    Budget "a small background budget",
+    Placing "a placement computed ahead",
+    Refinement "a deeper Merkle tree",
 }
 
 /// What some scenarios have covered.

@@ -8,9 +8,14 @@ use crate::text::parse_duration;
 use crate::world::{Edit, Files, Setting};
 use quorate_api::keyspace::Keyspace;
 use quorate_config::{Found, SyncPolicy};
+use quorate_faults::Delay;
 use quorate_strategies::NodeId;
 
 pub(super) const FOUND: &str = "auto or never";
+pub(super) const RATE: &str = "1 to 100000000";
+pub(super) const SCRUB: &str = "the interval of the periodic scrub: whole seconds, such as 5s";
+/// The names that [`Setup::files`] reads, beside the numbered ones.
+pub(super) const NAMES: [&str; 4] = ["found", "placing", "background_kib_per_s", "scrub"];
 const EDIT: &str = "allowed: a node, a time, and one of `r=LEVEL`, `w=LEVEL`, `sync=interval`, \
                     `sync=never` or `keyspace PREFIX …`, as in \"n1 3s w=all\"";
 
@@ -52,6 +57,22 @@ impl Setup {
                 ("found", "auto") => files.found = Some(Found::Auto),
                 ("found", "never") => files.found = Some(Found::Never),
                 ("found", _) => return Err(bad(format!("allowed: {FOUND}"))),
+                ("placing", _) => {
+                    let delay =
+                        value.parse().map_err(|_| bad(format!("allowed: {}", Delay::ALLOWED)));
+                    files.placing = Some(delay?);
+                }
+                ("background_kib_per_s", _) => {
+                    let rate = value.parse().ok().filter(|it| (1..=100_000_000).contains(it));
+                    let rate = rate.ok_or_else(|| bad(format!("allowed: {RATE}")))?;
+                    files.extras.limits.background_kib_per_s = Some(rate);
+                }
+                ("scrub", _) => {
+                    let seconds = parse_duration(value).filter(|us| us % 1_000_000 == 0);
+                    let seconds = seconds.and_then(|us| u32::try_from(us / 1_000_000).ok());
+                    files.extras.timing.scrub_interval_s =
+                        seconds.ok_or_else(|| bad(format!("allowed: {SCRUB}")))?;
+                }
                 _ if name.starts_with("edit.") => {
                     files.edits.push(edit(value, config).map_err(bad)?)
                 }

@@ -128,9 +128,9 @@ impl<O: Observer> Player<O> {
     /// # Errors
     /// If the setup is invalid.
     pub fn new(setup: &Setup, observer: O, log: Log) -> Result<Self, ScenarioError> {
-        let world = World::new(setup.config()?, log);
+        let config = setup.config()?;
+        let world = World::with_files(setup.files(&config)?, config, log);
         let mut world = world.map_err(|error| ScenarioError::BadSettings(error.to_string()))?;
-        world.files = setup.files(world.config())?;
         world.plan_orders();
         Ok(Player {
             observer,

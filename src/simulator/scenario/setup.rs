@@ -58,7 +58,10 @@ pub const NAMES: &[(&str, &str)] = &[
     ("remove_failed", "how long a node may be down before the others remove it: a duration"),
     ("uptime", "what the monotonic clocks show at the beginning: 1ms or more"),
     ("in_flight", "1 to 524288"),
-    ("stream_kib_per_s", "1 to 100000000"),
+    ("stream_kib_per_s", files::RATE),
+    ("background_kib_per_s", files::RATE),
+    ("scrub", files::SCRUB),
+    ("placing", Delay::ALLOWED),
     ("clock_check", "on or off"),
     ("stagger", "on or off"),
     ("record_bytes", "the size of the largest record: 100 to 1000000"),
@@ -117,7 +120,10 @@ impl Setup {
     fn apply(&self, config: &mut Config, name: &str, value: &str) -> Result<(), String> {
         if name.starts_with("keyspace.") {
             return files::keyspace(value).map(|it| config.cluster.keyspaces.push(it));
-        } else if name == "found" || name.starts_with("edit.") || name.starts_with("order.") {
+        } else if files::NAMES.contains(&name)
+            || name.starts_with("edit.")
+            || name.starts_with("order.")
+        {
             return Ok(());
         } else if name.contains('.') {
             return self.check_setting(name);

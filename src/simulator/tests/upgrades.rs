@@ -117,13 +117,16 @@ fn activation_amid_random_faults_violates_no_invariant() {
     let mut activated = 0;
     for seed in 0..seeds {
         let plan = generate(seed, &ScenarioOptions::default()).unwrap();
+        // A node that looks for its cluster refuses one with a feature of no real release.
+        let seeks = plan.setup.0.iter().any(|it| it.0 == "found");
+        let next = if seeks { quorate_api::cluster::FEATURES } else { NEXT };
         let checker = Checker::new(&plan.setup.config().unwrap());
         let mut player = Player::new(&plan.setup, checker, Log::Off).unwrap();
         player.world_mut().remove_features();
         let (upgrade_at, mut ids) = (plan.body.len() * (seed as usize % 7) / 10, BTreeSet::new());
         for (index, statement) in plan.statements().unwrap().iter().enumerate() {
             // The second upgrade needs an epoch, unless the first one is still undecided.
-            for (at, release) in [(upgrade_at, NEW), (upgrade_at + plan.body.len() / 3, NEXT)] {
+            for (at, release) in [(upgrade_at, NEW), (upgrade_at + plan.body.len() / 3, next)] {
                 let world = player.world_mut();
                 if index == at {
                     world.ids().for_each(|id| world.install(id, release).unwrap());
@@ -136,7 +139,7 @@ fn activation_amid_random_faults_violates_no_invariant() {
             ids.extend(agreements(player.world()).map(|it| it.id));
         }
         // A keyspace in a node file waits for its feature.
-        let (world, all) = (player.world_mut(), [NEXT, quorate_api::cluster::FEATURES].concat());
+        let (world, all) = (player.world_mut(), [next, quorate_api::cluster::FEATURES].concat());
         world.ids().for_each(|id| world.install(id, &all).unwrap());
         assert_eq!(player.finish(), Ok(()), "seed {seed}");
         assert!(ids.len() <= 1, "seed {seed}: {ids:?}");

@@ -107,6 +107,7 @@ impl World {
     /// Builds the node of a machine that has booted.
     pub(super) fn launch(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         let cannot_start = |reason| InvalidAction::CannotStart { node: id, reason };
+        let summary = self.machine_mut(id)?.take_summary();
         let (machine, now_us) = (self.machine(id)?, self.now_us);
         let boot = machine.boot.ok_or(InvalidAction::NotRunning { node: id })?;
         let now = clock::read(&machine.clock, now_us);
@@ -121,6 +122,12 @@ impl World {
         node.negotiate(machine.features.clone(), 0, machine.agreement.clone());
         let suits_paxos = machine.durability == machine.durability.on_request();
         node.declare_keyspaces(self.files.declared(id).cloned().collect(), suits_paxos);
+        if let Some(saved) = summary {
+            node.import_summary(&saved);
+        }
+        if self.files.placing.is_some() {
+            node.offload_placements();
+        }
         if machine.is_fenced {
             node.fence();
         }
@@ -163,6 +170,9 @@ impl World {
         self.process_mut(id)?;
         let machine = &mut self.machines[index(id)];
         machine.is_fenced |= machine.process.as_ref().is_some_and(|it| it.node.is_fenced());
+        if how == Crash::Process {
+            machine.keep_summary();
+        }
         let committing = machine.process.take().and_then(|process| process.committing);
         if let Some(saves) = committing {
             machine.disk.interrupt(&saves.writes, &mut self.random);

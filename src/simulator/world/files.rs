@@ -16,6 +16,9 @@ pub(crate) struct Files {
     /// Those that are in effect.
     pub applied: Vec<Edit>,
     pub orders: Vec<Planned>,
+    /// How long another thread needs for a placement. None: nodes compute it when they need it.
+    pub placing: Option<quorate_faults::Delay>,
+    pub extras: quorate_config::ClusterExtras,
 }
 
 /// It takes effect at the node's first start after its time.

@@ -89,6 +89,8 @@ pub(super) enum ProcessEvent {
     Space,
     /// A node without a cluster asks for one again.
     Seek,
+    /// Another thread has computed a placement.
+    Placed(Box<quorate_protocol::Placed>),
     Timer(Timer),
 }
 
@@ -181,11 +183,18 @@ impl World {
     /// # Errors
     /// If the nodes refuse their settings.
     pub fn new(config: Config, log: Log) -> Result<World, BadSettings> {
+        World::with_files(Files::default(), config, log)
+    }
+
+    pub(crate) fn with_files(files: Files, config: Config, log: Log) -> Result<World, BadSettings> {
         let mut world = World::stopped(config, log)?;
+        (world.extras, world.files.placing) = (files.extras.clone(), files.placing);
         let members = world.config.members.into();
         for node in world.ids().take(members).collect::<Vec<_>>() {
             world.boot(node).expect("settings were checked and an empty disk opens");
         }
+        // The first starts are before any edit.
+        world.files = files;
         Ok(world)
     }
 

@@ -53,10 +53,11 @@ impl World {
                 format!("{node} is asked to change the topology")
             }
             ProcessEvent::Scanned(_) => {
-                format!("{node} finishes reading records for another node")
+                format!("{node} finishes a scan")
             }
             ProcessEvent::CreateKeyspace(_) => format!("{node} is asked to create a keyspace"),
             ProcessEvent::Order(order) => format!("{node} is told: {order}"),
+            ProcessEvent::Placed(_) => format!("{node} has computed a placement"),
             ProcessEvent::Seek => format!("{node} looks for its cluster"),
             ProcessEvent::Space => format!("{node} looks at its free space"),
             ProcessEvent::Received(packet) => describe_packet(packet)?,

@@ -27,7 +27,7 @@ const OUTBOX_US: u64 = 1_000_000;
 impl World {
     /// Hands an event to the running process of a node. A paused one gets it when it is resumed.
     pub(super) fn dispatch(&mut self, node: NodeId, event: ProcessEvent) {
-        let Machine { pid, process, .. } = &mut self.machines[index(node)];
+        let Machine { pid, process, clock, .. } = &mut self.machines[index(node)];
         let paused = process.as_mut().and_then(|process| process.paused.as_mut());
         // The disk goes on without the process.
         if let Some(deferred) = paused.filter(|_| !matches!(event, ProcessEvent::Synced)) {
@@ -64,6 +64,10 @@ impl World {
             ProcessEvent::Space => self.step(node, Input::Space(self.machines[index(node)].space)),
             ProcessEvent::Disconnected(peer) => self.step(node, Input::Disconnected { peer }),
             ProcessEvent::Received(packet) => self.deliver(packet),
+            ProcessEvent::Placed(placed) => {
+                let now = clock::read(clock, self.now_us);
+                process.iter_mut().for_each(|it| it.node.placed(now, (*placed).clone()));
+            }
             ProcessEvent::Seek => self.seek(node),
             ProcessEvent::Committed => self.committed(node),
             ProcessEvent::Synced => self.synced(node),
@@ -115,6 +119,10 @@ impl World {
             let Some(process) = machine.process.as_mut() else { return };
             let mut effects = std::mem::take(&mut self.effects);
             process.node.step(now, input, &mut effects);
+            if let Some((placing, delay)) = process.node.take_placing(now).zip(self.files.placing) {
+                let at_us = self.now_us + delay.sample(MessageKind::Read, &mut self.random);
+                self.schedule(at_us, node, ProcessEvent::Placed(placing.run().into()));
+            }
             self.stats.steps += 1;
             self.apply(node, &mut effects);
             self.effects = effects;

@@ -26,8 +26,8 @@ stored n1 color
 stored n1 shape
 status n1
 ---
-  4002.200 ms  n1 has read its data from the other owners
+  4002.600 ms  n1 has read its data from the other owners
 n1 holds color: red (an earlier actor at 2000.000 ms); record e6f3
 n1 holds shape: round (an earlier actor at 2000.550 ms); record b59a
 n1 runs, ready, epoch 1; sees n2 up, n3 up
-n1 counts hedges 1, refused for the storage 1, unchanged 2
+n1 counts hedges 1, refused for the storage 1

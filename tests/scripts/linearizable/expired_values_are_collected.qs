@@ -1,4 +1,4 @@
-# An expired value that nobody reads becomes a tombstone.
+# An expired value that nobody reads becomes a tombstone, which is removed in turn.
 cluster nodes=3 n=3 seed=1 linearizable=k grace=5s
 tick 10ms
 ---
@@ -19,7 +19,16 @@ get n3 k2
     12.200 ms  n1 put k2 kept: done (quorum, 2 of 3) after 1.100 ms
     13.700 ms  n2 atomic k2 expire ttl=never: applied (quorum, 2 of 3) after 1.500 ms
 n1 holds k1: an expired value (n1 at 10.550 ms); record 7e78
-n1 holds k1: a tombstone (n3 at 9600.950 ms); record 8a4a
-n2 holds k1: a tombstone (n3 at 9600.950 ms); record 8a4a
-n3 holds k1: a tombstone (n3 at 9600.950 ms); record 8a4a
+n1 holds k1: a tombstone (n3 at 9101.350 ms); record 9abf
+n2 holds k1: a tombstone (n3 at 9101.350 ms); record 9abf
+n3 holds k1: a tombstone (n3 at 9101.350 ms); record 9abf
  33014.100 ms  n3 get k2: kept (quorum, 2 of 3) after 0.400 ms
+
+tick 90s
+stored n1 k1
+stored n2 k1
+stored n3 k1
+---
+n1 holds k1: nothing
+n2 holds k1: nothing
+n3 holds k1: nothing

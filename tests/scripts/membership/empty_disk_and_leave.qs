@@ -50,7 +50,6 @@ get n2 apple
   8501.850 ms  n6 lives in epoch 2
   8501.850 ms  n7 lives in epoch 2
 n6 runs, not ready, epoch 2; sees n1 up, n2 up, n3 up, n4 up, n5 down, n7 up
-n6 counts unchanged 5
  11501.650 ms  n1 lives in epoch 3
  11501.850 ms  n2 lives in epoch 3
  11501.850 ms  n3 lives in epoch 3

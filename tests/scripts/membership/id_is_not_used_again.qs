@@ -32,14 +32,14 @@ color belongs to n4, n2, n3
   4501.850 ms  n2 lives in epoch 2
   4501.850 ms  n3 lives in epoch 2
   4501.850 ms  n5 lives in epoch 2
-  4800.800 ms  n1 has read its data from the other owners
-  4800.800 ms  n2 has read its data from the other owners
-  4800.800 ms  n3 has read its data from the other owners
-  4800.950 ms  n5 has read its data from the other owners
-  5001.100 ms  n1 lives in epoch 3
-  5001.300 ms  n2 lives in epoch 3
-  5001.300 ms  n3 lives in epoch 3
-  5001.300 ms  n5 lives in epoch 3
+  4801.750 ms  n5 has read its data from the other owners
+  5500.400 ms  n2 has read its data from the other owners
+  5500.400 ms  n1 has read its data from the other owners
+  5500.400 ms  n3 has read its data from the other owners
+  5701.100 ms  n1 lives in epoch 3
+  5701.300 ms  n2 lives in epoch 3
+  5701.300 ms  n3 lives in epoch 3
+  5701.300 ms  n5 lives in epoch 3
   8501.100 ms  n1 delete color: done (quorum, 2 of 3) after 0.550 ms
 n2 runs, ready, epoch 3; sees n1 up, n3 up, n5 up
 n2 counts tombstones removed 1

@@ -59,14 +59,14 @@ n1 counts late answers 3
  23511.850 ms  n3 lives in epoch 4
  23511.850 ms  n4 lives in epoch 4
  23511.850 ms  n5 lives in epoch 4
- 23800.950 ms  n5 has read its data from the other owners
- 23801.200 ms  n1 has read its data from the other owners
- 23801.200 ms  n3 has read its data from the other owners
- 23801.200 ms  n4 has read its data from the other owners
- 24001.100 ms  n1 lives in epoch 5
- 24001.300 ms  n3 lives in epoch 5
- 24001.300 ms  n4 lives in epoch 5
- 24001.300 ms  n5 lives in epoch 5
+ 24201.200 ms  n1 has read its data from the other owners
+ 24500.800 ms  n3 has read its data from the other owners
+ 24501.200 ms  n4 has read its data from the other owners
+ 24501.200 ms  n5 has read its data from the other owners
+ 24701.100 ms  n1 lives in epoch 5
+ 24701.300 ms  n3 lives in epoch 5
+ 24701.300 ms  n4 lives in epoch 5
+ 24701.300 ms  n5 lives in epoch 5
 n1 runs, ready, epoch 5; sees n3 up, n4 up, n5 up
 n1 counts late answers 5
  27510.950 ms  n1 get size: red (quorum, 2 of 3) after 0.400 ms

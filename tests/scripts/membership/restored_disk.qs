@@ -23,7 +23,7 @@ status n2
   2000.200 ms  n1 learns of a later incarnation of itself, 1769904009
   2100.200 ms  n1 learns that n2 does not hear it
   2100.200 ms  n1 learns that n3 does not hear it
-  4000.400 ms  n1 has read its data from the other owners
+  4000.800 ms  n1 has read its data from the other owners
   4100.000 ms  n2 suspects n1, score 2.10
   4100.000 ms  n3 suspects n1, score 2.10
   5100.000 ms  n2 marks n1 down

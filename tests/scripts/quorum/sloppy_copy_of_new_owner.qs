@@ -40,17 +40,17 @@ get n3 apple level=all
  39001.850 ms  n3 lives in epoch 2
  39001.850 ms  n4 lives in epoch 2
  39001.850 ms  n5 lives in epoch 2
- 39300.800 ms  n1 has read its data from the other owners
  39500.550 ms  n3 marks n2 down
- 39500.550 ms  n3 has read its data from the other owners
  39500.550 ms  n5 marks n2 down
- 39500.550 ms  n5 has read its data from the other owners
  39500.550 ms  n4 marks n2 down
- 39500.550 ms  n4 has read its data from the other owners
- 39701.100 ms  n1 lives in epoch 3
- 39701.300 ms  n3 lives in epoch 3
- 39701.300 ms  n4 lives in epoch 3
- 39701.300 ms  n5 lives in epoch 3
+ 39701.600 ms  n1 has read its data from the other owners
+ 39901.550 ms  n3 has read its data from the other owners
+ 39901.550 ms  n5 has read its data from the other owners
+ 39901.950 ms  n4 has read its data from the other owners
+ 40101.100 ms  n1 lives in epoch 3
+ 40101.300 ms  n3 lives in epoch 3
+ 40101.300 ms  n4 lives in epoch 3
+ 40101.300 ms  n5 lives in epoch 3
  79001.100 ms  n3 delete apple: done (quorum, 2 of 3) after 0.550 ms
  84001.500 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms
 104001.900 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms

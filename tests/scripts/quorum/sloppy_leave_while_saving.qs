@@ -24,13 +24,13 @@ status n1
   5951.300 ms  n4 lives in epoch 2
   5951.300 ms  n5 lives in epoch 2
   6800.550 ms  n3 put apple red: done (quorum, 1 of 1) after 1800.550 ms
-  8400.800 ms  n3 has read its data from the other owners
-  8400.800 ms  n4 has read its data from the other owners
-  8400.800 ms  n5 has read its data from the other owners
+  8400.400 ms  n3 has read its data from the other owners
+  8400.400 ms  n5 has read its data from the other owners
+  8400.400 ms  n4 has read its data from the other owners
  25950.400 ms  n2 lives in epoch 2
  25950.400 ms  n2 hears n1 n3 n4 n5
  25950.600 ms  n1 hears n2, n3 hears n2, n4 hears n2, n5 hears n2
- 25951.200 ms  n2 has read its data from the other owners
+ 25950.800 ms  n2 has read its data from the other owners
  27601.100 ms  n1 lives in epoch 3
  27601.300 ms  n2 lives in epoch 3
  27601.300 ms  n3 lives in epoch 3

@@ -22,12 +22,12 @@ status n4
   3100.000 ms  n5 marks n2 down
   5000.550 ms  n3 put k20 red: done (quorum, 1 of 1) after 0.550 ms
  25001.650 ms  n1 lives in epoch 2
- 25001.850 ms  n4 lives in epoch 2
  25001.850 ms  n3 lives in epoch 2
+ 25001.850 ms  n4 lives in epoch 2
  25001.850 ms  n5 lives in epoch 2
- 27500.800 ms  n1 has read its data from the other owners
- 27500.800 ms  n3 has read its data from the other owners
- 27500.800 ms  n5 has read its data from the other owners
+ 27500.400 ms  n1 has read its data from the other owners
+ 27500.400 ms  n3 has read its data from the other owners
+ 27500.400 ms  n5 has read its data from the other owners
  33100.000 ms  n1 suspects n4, score 2.10
  33100.000 ms  n4 suspects n1, score 2.10
  34100.000 ms  n1 marks n4 down
@@ -35,7 +35,7 @@ status n4
  36000.950 ms  n2 lives in epoch 2
  36000.950 ms  n2 hears n1 n3 n4 n5
  36001.150 ms  n1 hears n2, n3 hears n2, n4 hears n2, n5 hears n2
- 36001.750 ms  n2 has read its data from the other owners
+ 36001.350 ms  n2 has read its data from the other owners
  36501.100 ms  n1 lives in epoch 3
  36501.300 ms  n2 lives in epoch 3
  36501.300 ms  n3 lives in epoch 3

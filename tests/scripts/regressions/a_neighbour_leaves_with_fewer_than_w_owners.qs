@@ -60,18 +60,18 @@ status n2
   6009.550 ms  n1 lives in epoch 2
   6009.550 ms  n4 lives in epoch 2
   6009.550 ms  n5 lives in epoch 2
-  8501.100 ms  n1 has read its data from the other owners
-  8501.100 ms  n2 has read its data from the other owners
-  8501.100 ms  n5 has read its data from the other owners
-  8701.100 ms  n1 lives in epoch 3
-  8701.300 ms  n2 lives in epoch 3
-  8701.300 ms  n5 lives in epoch 3
-  8800.400 ms  n4 lives in epoch 3
- 10800.000 ms  n4 suspects n1, score 2.10
- 10800.000 ms  n4 suspects n2, score 2.10
- 10800.000 ms  n4 suspects n5, score 2.10
- 11800.000 ms  n4 marks n1 down
- 11800.000 ms  n4 marks n2 down
- 11800.000 ms  n4 marks n5 down
+  8500.800 ms  n5 has read its data from the other owners
+  8700.800 ms  n1 has read its data from the other owners
+  8700.800 ms  n2 has read its data from the other owners
+  8901.100 ms  n1 lives in epoch 3
+  8901.300 ms  n2 lives in epoch 3
+  8901.300 ms  n5 lives in epoch 3
+  9000.400 ms  n4 lives in epoch 3
+ 11000.000 ms  n4 suspects n1, score 2.10
+ 11000.000 ms  n4 suspects n2, score 2.10
+ 11000.000 ms  n4 suspects n5, score 2.10
+ 12000.000 ms  n4 marks n1 down
+ 12000.000 ms  n4 marks n2 down
+ 12000.000 ms  n4 marks n5 down
 n2 runs, ready, epoch 3; sees n1 up, n5 up
-n2 counts read repairs 3, repair merges 4, hints 8, hints done 8, writes saved for owners that were down 3, copies handed back 3, late answers 1, unchanged 9
+n2 counts read repairs 3, repair merges 4, hints 8, hints done 8, writes saved for owners that were down 3, copies handed back 3, late answers 1

@@ -46,9 +46,9 @@ a belongs to n4, n2, n3
   8002.400 ms  n2 lives in epoch 2
   8002.400 ms  n3 lives in epoch 2
   8002.400 ms  n4 lives in epoch 2
- 10500.800 ms  n1 has read its data from the other owners
- 10500.800 ms  n2 has read its data from the other owners
- 10500.800 ms  n3 has read its data from the other owners
+ 10700.400 ms  n2 has read its data from the other owners
+ 10700.400 ms  n3 has read its data from the other owners
+ 10700.800 ms  n1 has read its data from the other owners
  36601.100 ms  n1 lives in epoch 3
  36601.300 ms  n2 lives in epoch 3
  36601.300 ms  n3 lives in epoch 3
@@ -60,10 +60,10 @@ a belongs to n4, n2, n3
  39700.000 ms  n4 marks n2 down
  39700.000 ms  n4 marks n3 down
 n1 runs, ready, epoch 3; sees n2 up, n3 up
-n1 counts read repairs 4, repair merges 9, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 3
+n1 counts read repairs 4, repair merges 9, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 2
 148001.500 ms  n1 lives in epoch 3
 148001.500 ms  n1 hears n2 n3
 148001.700 ms  n2 hears n1, n3 hears n1
-150002.200 ms  n1 has read its data from the other owners
+150002.600 ms  n1 has read its data from the other owners
 151100.000 ms  n4 marks n1 down
 168001.500 ms  n2 get a: new (all, 3 of 3) after 0.400 ms

@@ -16,5 +16,5 @@ put n1 b w level=all
   1000.550 ms  n1 put a v: done (quorum, 2 of 3) after 0.550 ms
   1001.100 ms  n1 delete a: done (quorum, 2 of 3) after 0.550 ms
 n2 runs, ready, epoch 1; sees n1 up, n3 up
-n2 counts tombstones removed 1, late answers 38, refused for the storage 19
+n2 counts tombstones removed 1, late answers 40, refused for the storage 20
 122001.650 ms  n1 put b w: done (all, 3 of 3) after 0.550 ms

@@ -35,12 +35,12 @@ expect n1 holds color red
   8301.250 ms  n1 lives in epoch 6
   8301.450 ms  n2 lives in epoch 6
   8301.450 ms  n3 lives in epoch 6
- 10702.650 ms  n2 has read its data from the other owners
- 10702.800 ms  n1 has read its data from the other owners
- 10801.400 ms  n3 has read its data from the other owners
- 11001.100 ms  n1 lives in epoch 7
- 11001.300 ms  n2 lives in epoch 7
- 11001.300 ms  n3 lives in epoch 7
+ 10702.250 ms  n2 has read its data from the other owners
+ 10702.400 ms  n1 has read its data from the other owners
+ 10801.000 ms  n3 has read its data from the other owners
+ 10901.100 ms  n1 lives in epoch 7
+ 10901.300 ms  n2 lives in epoch 7
+ 10901.300 ms  n3 lives in epoch 7
  14300.450 ms  n2 suspects n1, score 2.00
  14301.250 ms  n3 suspects n1, score 2.00
  15300.450 ms  n2 marks n1 down
@@ -48,4 +48,4 @@ expect n1 holds color red
  22300.150 ms  n1 put color blue: not done after 0.000 ms: it has not found its cluster
  22400.550 ms  n1 hears n2 n3
  22400.750 ms  n2 hears n1, n3 hears n1
- 24401.250 ms  n1 has read its data from the other owners
+ 24401.650 ms  n1 has read its data from the other owners

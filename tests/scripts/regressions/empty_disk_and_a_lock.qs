@@ -36,7 +36,7 @@ stored n2 k1
  13004.800 ms  n1 hears n2 n3 n4 n5
  13005.000 ms  n2 hears n1, n3 hears n1, n4 hears n1, n5 hears n1
  13024.750 ms  n4 put k1 ann: done (quorum, 2 of 3) after 23.650 ms
- 15005.350 ms  n1 has read its data from the other owners
+ 15006.550 ms  n1 has read its data from the other owners
  15100.000 ms  n3 suspects n4, score 2.10
  16100.000 ms  n3 marks n4 down
  16200.200 ms  n4 learns that n3 does not hear it
@@ -58,8 +58,8 @@ stored n2 k1
  21100.600 ms  n2 hears n5
  21101.300 ms  n3 hears n2, n4 hears n2
  21101.500 ms  n2 hears n3 n4
+ 21101.900 ms  n2 has read its data from the other owners
  21104.600 ms  n2 hears n1
  21104.800 ms  n1 hears n2
- 22001.500 ms  n2 has read its data from the other owners
  51025.900 ms  n4 get k1: ann (quorum, 2 of 3) after 0.400 ms
 n2 holds k1: ann (n4 at 13001.650 ms); record 6657

@@ -42,6 +42,6 @@ stored n1 k1
  21580.350 ms  n4 put k1 new: done (quorum, 2 of 3) after 1560.350 ms
  22010.000 ms  n3 suspects n4, score 2.01
  23010.000 ms  n3 marks n4 down
- 23080.950 ms  n1 has read its data from the other owners
+ 23082.150 ms  n1 has read its data from the other owners
  23110.200 ms  n4 learns that n3 does not hear it
 n1 holds k1: new (n4 at 20020.000 ms); record de70

@@ -36,6 +36,6 @@ n2 holds k: old (an earlier actor at 1000.000 ms); record ae7d
   6201.150 ms  n1 hears n3
   6800.950 ms  n1 get k: old (one, 1 of 3) after 0.400 ms
 n2 holds k: old (an earlier actor at 1000.000 ms); record ae7d
-  7801.500 ms  n1 has read its data from the other owners
-  8201.500 ms  n3 has read its data from the other owners
+  7801.900 ms  n1 has read its data from the other owners
+  8201.900 ms  n3 has read its data from the other owners
  16800.950 ms  n1 get k: old (one, 1 of 3) after 0.000 ms

@@ -35,32 +35,32 @@ get n1 k2 level=all
   5100.000 ms  n3 suspects n2, score 2.10
   5100.000 ms  n3 suspects n4, score 2.10
   5100.000 ms  n4 suspects n3, score 2.10
-  5500.950 ms  n1 has read its data from the other owners
-  5501.200 ms  n2 has read its data from the other owners
   5700.200 ms  n1 hears n3, n3 hears n1 n2 n4, n4 hears n3
   5700.400 ms  n3 lives in epoch 2
-  5701.200 ms  n3 has read its data from the other owners
-  5901.100 ms  n1 lives in epoch 3
-  5901.300 ms  n2 lives in epoch 3
-  5901.300 ms  n3 lives in epoch 3
-  6000.400 ms  n4 lives in epoch 3
+  5700.400 ms  n2 has read its data from the other owners
+  5700.800 ms  n1 has read its data from the other owners
   6100.000 ms  n2 marks n3 down
   6200.200 ms  n3 learns that n2 does not hear it
+  6460.800 ms  n3 has read its data from the other owners
+  6601.100 ms  n1 lives in epoch 3
+  6601.300 ms  n2 lives in epoch 3
+  6601.300 ms  n3 lives in epoch 3
+  6700.400 ms  n4 lives in epoch 3
   7695.000 ms  n3 put k2 new: unknown after 2004.450 ms: timed out: 1 of 2 replicas answered
-  8000.000 ms  n4 suspects n1, score 2.10
-  8000.000 ms  n4 suspects n2, score 2.10
-  8000.000 ms  n4 suspects n3, score 2.10
 k2 belongs to n2, n3, n1
 n1 holds k2: new (n3 at 5710.550 ms); record 920c
 n2 holds k2: old (n2 at 3000.000 ms + 1); record 9321
 n3 holds k2: new (n3 at 5710.550 ms); record 920c
   8695.950 ms  n1 get k2: new (quorum, 2 of 3) after 0.950 ms
-  9000.000 ms  n4 marks n1 down
-  9000.000 ms  n4 marks n2 down
-  9000.000 ms  n4 marks n3 down
+  8700.000 ms  n4 suspects n1, score 2.10
+  8700.000 ms  n4 suspects n2, score 2.10
+  8700.000 ms  n4 suspects n3, score 2.10
+  9700.000 ms  n4 marks n1 down
+  9700.000 ms  n4 marks n2 down
+  9700.000 ms  n4 marks n3 down
   9796.350 ms  n3 lives in epoch 3
   9796.350 ms  n3 hears n1 n2
   9796.550 ms  n1 hears n3, n2 hears n3
- 11797.050 ms  n3 has read its data from the other owners
+ 11797.450 ms  n3 has read its data from the other owners
  12800.000 ms  n4 marks n3 down
 129796.350 ms  n1 get k2: new (all, 3 of 3) after 0.400 ms

@@ -129,7 +129,7 @@ status n4
   3400.200 ms  n2 put k25 red: done (quorum, 2 of 3) after 150.200 ms
   3500.200 ms  n3 put k26 red: done (quorum, 2 of 3) after 160.200 ms
   3600.400 ms  n1 put k27 red: done (quorum, 2 of 3) after 170.400 ms
-  3690.600 ms  n4 has read its data from the other owners
+  3691.400 ms  n4 has read its data from the other owners
   3700.200 ms  n2 put k28 red: done (quorum, 2 of 3) after 180.200 ms
   3800.200 ms  n3 put k29 red: done (quorum, 2 of 3) after 190.200 ms
   3900.400 ms  n1 put k30 red: done (quorum, 2 of 3) after 200.400 ms
@@ -152,4 +152,4 @@ status n4
   5000.200 ms  n2 put k43 red: done (quorum, 2 of 3) after 130.200 ms
 n4 runs, ready, epoch 3; sees n1 up, n2 up, n3 up
 n4 waits for saves 1
-n4 counts unchanged 64
+n4 counts unchanged 10

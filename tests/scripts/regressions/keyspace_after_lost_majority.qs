@@ -7,7 +7,7 @@ restart n5 empty
 tick 700ms
 partition n1 n5 | n2 n3 n4
 tick 2s
-tick 3s
+tick 3100ms
 crash n3
 crash n4
 restart n4 empty
@@ -58,27 +58,27 @@ add n2 s2 4
   4301.100 ms  n2 lives in epoch 3
   4301.300 ms  n3 lives in epoch 3
   4301.300 ms  n4 lives in epoch 3
-  6000.400 ms  n2 learns that n3 does not hear it
-  6000.400 ms  n2 learns that n4 does not hear it
-  6000.400 ms  n3 learns that n2 does not hear it
-  6000.400 ms  n3 learns that n4 does not hear it
-  6000.400 ms  n4 learns that n2 does not hear it
-  6000.400 ms  n4 learns that n3 does not hear it
-  6000.400 ms  n2 hears n3 n4, n3 hears n2 n4, n4 hears n2 n3
-  6100.400 ms  n1 hears n2 n3 n4, n5 hears n2 n3 n4
-  6100.400 ms  n4 lives in epoch 2
-  6100.400 ms  n4 hears n1 n5
-  6100.400 ms  n2 lives in epoch 2
-  6100.400 ms  n2 hears n1 n5
-  6100.400 ms  n3 lives in epoch 2
-  6100.400 ms  n3 hears n1 n5
-  6700.400 ms  n5 has read its data from the other owners
-  7001.100 ms  n4 has read its data from the other owners
-  7001.100 ms  n2 has read its data from the other owners
-  7001.100 ms  n3 has read its data from the other owners
-  7202.250 ms  n1 lives in epoch 3
-  7202.450 ms  n2 lives in epoch 3
-  7202.450 ms  n3 lives in epoch 3
-  7202.450 ms  n4 lives in epoch 3
-  7202.450 ms  n5 lives in epoch 3
-  9000.550 ms  n2 add s2 4: done (quorum, 2 of 3) after 0.550 ms
+  6100.400 ms  n2 learns that n3 does not hear it
+  6100.400 ms  n2 learns that n4 does not hear it
+  6100.400 ms  n3 learns that n2 does not hear it
+  6100.400 ms  n3 learns that n4 does not hear it
+  6100.400 ms  n4 learns that n2 does not hear it
+  6100.400 ms  n4 learns that n3 does not hear it
+  6100.400 ms  n2 hears n3 n4, n3 hears n2 n4, n4 hears n2 n3
+  6200.400 ms  n1 hears n2 n3 n4, n5 hears n2 n3 n4
+  6200.400 ms  n4 lives in epoch 2
+  6200.400 ms  n4 hears n1 n5
+  6200.400 ms  n2 lives in epoch 2
+  6200.400 ms  n2 hears n1 n5
+  6200.400 ms  n3 lives in epoch 2
+  6200.400 ms  n3 hears n1 n5
+  7000.400 ms  n5 has read its data from the other owners
+  7102.300 ms  n2 has read its data from the other owners
+  7102.300 ms  n4 has read its data from the other owners
+  7102.300 ms  n3 has read its data from the other owners
+  7201.500 ms  n1 lives in epoch 3
+  7201.700 ms  n2 lives in epoch 3
+  7201.700 ms  n3 lives in epoch 3
+  7201.700 ms  n4 lives in epoch 3
+  7201.700 ms  n5 lives in epoch 3
+  9100.550 ms  n2 add s2 4: done (quorum, 2 of 3) after 0.550 ms

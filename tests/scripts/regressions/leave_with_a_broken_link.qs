@@ -22,8 +22,8 @@ expect n2 holds k3 red
   1001.650 ms  n1 put k3 red: done (quorum, 1 of 1) after 0.550 ms
   1002.200 ms  n1 put k4 red: done (quorum, 1 of 1) after 0.550 ms
   1003.300 ms  n1 lives in epoch 2
-  1003.500 ms  n3 lives in epoch 2
   1003.500 ms  n2 lives in epoch 2
+  1003.500 ms  n3 lives in epoch 2
   3100.000 ms  n2 suspects n3, score 2.10
   3500.950 ms  n1 has read its data from the other owners
   4100.000 ms  n2 marks n3 down

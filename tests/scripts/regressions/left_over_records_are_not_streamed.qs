@@ -27,7 +27,7 @@ expect n2 holds a nothing
   1001.850 ms  n3 lives in epoch 2
   1002.050 ms  n4 hears n1 n2 n3
   1002.250 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  3002.600 ms  n4 has read its data from the other owners
+  3003.400 ms  n4 has read its data from the other owners
   3201.100 ms  n1 lives in epoch 3
   3201.300 ms  n2 lives in epoch 3
   3201.300 ms  n3 lives in epoch 3
@@ -49,5 +49,5 @@ a belongs to n4, n2, n3
  76251.100 ms  n2 marks n1 down
  85251.500 ms  n1 hears n2 n3 n4, n2 hears n1
  85251.700 ms  n3 hears n1, n4 hears n1
- 85252.300 ms  n2 has read its data from the other owners
+ 85252.450 ms  n2 has read its data from the other owners
  95251.500 ms  n3 get a: nothing (all, 3 of 3) after 0.400 ms

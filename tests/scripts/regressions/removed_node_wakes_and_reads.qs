@@ -28,12 +28,12 @@ get n3 k1
   8001.650 ms  n2 lives in epoch 2
   8001.850 ms  n3 lives in epoch 2
   8001.850 ms  n4 lives in epoch 2
- 10500.950 ms  n4 has read its data from the other owners
- 10501.200 ms  n2 has read its data from the other owners
- 10501.200 ms  n3 has read its data from the other owners
- 10701.100 ms  n2 lives in epoch 3
- 10701.300 ms  n3 lives in epoch 3
- 10701.300 ms  n4 lives in epoch 3
+ 10700.400 ms  n2 has read its data from the other owners
+ 10700.400 ms  n3 has read its data from the other owners
+ 10700.800 ms  n4 has read its data from the other owners
+ 10901.100 ms  n2 lives in epoch 3
+ 10901.300 ms  n3 lives in epoch 3
+ 10901.300 ms  n4 lives in epoch 3
 k1 belongs to n3, n2, n4
  18001.100 ms  n3 put k1 new: done (quorum, 2 of 3) after 0.550 ms
  18001.100 ms  n1 was paused for 14901 ms beyond its heartbeat and suspects nobody

@@ -55,7 +55,7 @@ n3 holds k: cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc
  86200.600 ms  n4 finds k too large
  91225.900 ms  n4 finds k too large
 n4 runs, not ready, epoch 2; sees n1 up, n2 up, n3 up
-n4 counts refused by the resolver 12, unchanged 10
+n4 counts refused by the resolver 12
  94026.800 ms  n1 delete k: done (all, 3 of 3) after 1.350 ms
  96227.350 ms  n4 has read its data from the other owners
  96426.400 ms  n1 lives in epoch 3
@@ -63,4 +63,4 @@ n4 counts refused by the resolver 12, unchanged 10
  96426.600 ms  n3 lives in epoch 3
  96426.600 ms  n4 lives in epoch 3
 n4 runs, ready, epoch 3; sees n1 up, n2 up, n3 up
-n4 counts comparisons of records 54, refused by the resolver 13, unchanged 13
+n4 counts comparisons of records 55, refused by the resolver 13

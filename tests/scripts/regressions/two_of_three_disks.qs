@@ -20,6 +20,6 @@ get n1 g
   3000.550 ms  n2 marks n3 down
   3600.400 ms  n3 hears n1 n2
   3600.600 ms  n1 hears n3, n2 hears n3
-  4001.500 ms  n1 has read its data from the other owners
-  4001.500 ms  n2 has read its data from the other owners
+  4001.900 ms  n1 has read its data from the other owners
+  4001.900 ms  n2 has read its data from the other owners
   7500.950 ms  n1 get g: red (quorum, 2 of 3) after 0.400 ms

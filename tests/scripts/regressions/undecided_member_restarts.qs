@@ -3,14 +3,14 @@ cluster nodes=5 seed=120617 clock_check=off stagger=on r=quorum w=quorum conflic
 tick 300ms
 join n2
 tick 10ms
-tick 3500ms
+tick 6s
 join n3
 put n1 k1 v2 &
 tick 2100us
 tick 1ms
-tick 3500ms
+tick 6s
 resize 3
-tick 3500ms
+tick 3700ms
 tick 27ms
 crash n1
 restart n1 empty
@@ -22,42 +22,44 @@ crash n2
 crash n3
 restart n2
 restart n3
-tick 6s
-expect replicas agree k1
+tick 9s
+expect n1 holds k1 v2
 status n1
 ---
-   312.994 ms  n1 lives in epoch 2
-   313.519 ms  n2 hears n1
-   313.770 ms  n1 hears n2
-  1601.674 ms  n2 has read its data from the other owners
-  1722.988 ms  n1 lives in epoch 3
-  1723.237 ms  n2 lives in epoch 3
-  3824.242 ms  n1 put k1 v2: done (quorum, 1 of 1) after 14.242 ms
-  3860.252 ms  n1 lives in epoch 4
-  3860.526 ms  n2 lives in epoch 4
-  3860.784 ms  n3 hears n1
-  3861.027 ms  n1 hears n3
-  3999.488 ms  n2 hears n3
-  3999.752 ms  n3 hears n2
-  4874.869 ms  n3 has read its data from the other owners
-  5036.961 ms  n1 lives in epoch 5
-  5037.230 ms  n3 lives in epoch 5
-  5037.255 ms  n2 lives in epoch 5
-  7323.744 ms  n1 lives in epoch 6
-  7323.982 ms  n3 lives in epoch 6
-  7324.052 ms  n2 lives in epoch 6
-  8793.190 ms  n1 has read its data from the other owners
-  9408.479 ms  n3 has read its data from the other owners
- 10816.989 ms  n2 has read its data from the other owners
- 10940.602 ms  n1 hears n2
- 10940.934 ms  n2 hears n1
- 10980.500 ms  n2 hears n1 n3, n3 hears n1 n2
- 10980.700 ms  n1 hears n2 n3
- 10995.746 ms  n2 has read its data from the other owners
- 11002.640 ms  n3 has read its data from the other owners
- 11985.563 ms  n1 has read its data from the other owners
- 12039.545 ms  n1 lives in epoch 7
- 12039.745 ms  n2 lives in epoch 7
- 12039.745 ms  n3 lives in epoch 7
+   308.362 ms  n1 lives in epoch 2
+   308.887 ms  n2 hears n1
+   309.138 ms  n1 hears n2
+  2530.766 ms  n2 has read its data from the other owners
+  2617.817 ms  n1 lives in epoch 3
+  2618.076 ms  n2 lives in epoch 3
+  6321.137 ms  n1 lives in epoch 4
+  6321.771 ms  n3 hears n1
+  6322.020 ms  n1 hears n3
+  6337.257 ms  n1 put k1 v2: done (quorum, 1 of 1) after 27.257 ms
+  6530.854 ms  n2 lives in epoch 4
+  6630.970 ms  n3 hears n2
+  6631.254 ms  n2 hears n3
+  9340.245 ms  n3 has read its data from the other owners
+  9460.580 ms  n1 lives in epoch 5
+  9460.824 ms  n3 lives in epoch 5
+  9461.377 ms  n2 lives in epoch 5
+ 12325.368 ms  n1 lives in epoch 6
+ 12325.607 ms  n3 lives in epoch 6
+ 12325.613 ms  n2 lives in epoch 6
+ 15200.491 ms  n1 has read its data from the other owners
+ 15768.125 ms  n2 has read its data from the other owners
+ 16011.112 ms  n3 has read its data from the other owners
+ 16140.618 ms  n1 hears n2
+ 16140.634 ms  n1 hears n3
+ 16140.861 ms  n2 hears n1
+ 16140.880 ms  n3 hears n1
+ 16180.500 ms  n2 hears n1 n3, n3 hears n1 n2
+ 16180.700 ms  n1 hears n2 n3
+ 16185.176 ms  n3 has read its data from the other owners
+ 16192.586 ms  n2 has read its data from the other owners
+ 17230.738 ms  n1 has read its data from the other owners
+ 17272.565 ms  n1 lives in epoch 7
+ 17272.765 ms  n2 lives in epoch 7
+ 17272.765 ms  n3 lives in epoch 7
 n1 runs, ready, epoch 7; sees n2 up, n3 up
-n1 counts comparisons of records 9, late answers 1, unchanged 1
+n1 counts comparisons of records 15, late answers 1

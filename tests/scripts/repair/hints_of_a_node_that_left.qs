@@ -22,13 +22,13 @@ status n1
   5501.850 ms  n2 lives in epoch 2
   5501.850 ms  n3 lives in epoch 2
   5501.850 ms  n5 lives in epoch 2
-  5800.800 ms  n1 has read its data from the other owners
-  5800.800 ms  n2 has read its data from the other owners
-  5800.800 ms  n3 has read its data from the other owners
-  5800.950 ms  n5 has read its data from the other owners
-  6001.100 ms  n1 lives in epoch 3
-  6001.300 ms  n2 lives in epoch 3
-  6001.300 ms  n3 lives in epoch 3
-  6001.300 ms  n5 lives in epoch 3
+  5801.750 ms  n5 has read its data from the other owners
+  6500.400 ms  n2 has read its data from the other owners
+  6500.400 ms  n1 has read its data from the other owners
+  6500.400 ms  n3 has read its data from the other owners
+  6701.100 ms  n1 lives in epoch 3
+  6701.300 ms  n2 lives in epoch 3
+  6701.300 ms  n3 lives in epoch 3
+  6701.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n2 up, n3 up, n5 up
 n1 counts replicas that never acknowledged 1, hints 1, hints done 1, late answers 2

@@ -32,7 +32,7 @@ k belongs to n4, n7, n1, n6, n5
   5000.950 ms  n3 hears n1 n4 n5 n6 n7
   5001.150 ms  n1 hears n3, n4 hears n3, n5 hears n3, n6 hears n3, n7 hears n3
   6000.550 ms  n3 marks n2 down
-  7001.350 ms  n3 has read its data from the other owners
+  7002.550 ms  n3 has read its data from the other owners
 n3 runs, ready, epoch 1; sees n1 up, n2 down, n4 up, n5 up, n6 up, n7 up
  15001.650 ms  n1 lives in epoch 2
  15001.850 ms  n3 lives in epoch 2
@@ -40,12 +40,12 @@ n3 runs, ready, epoch 1; sees n1 up, n2 down, n4 up, n5 up, n6 up, n7 up
  15001.850 ms  n5 lives in epoch 2
  15001.850 ms  n6 lives in epoch 2
  15001.850 ms  n7 lives in epoch 2
- 17500.800 ms  n1 has read its data from the other owners
- 17500.800 ms  n4 has read its data from the other owners
- 17500.800 ms  n5 has read its data from the other owners
- 17500.800 ms  n6 has read its data from the other owners
- 17500.800 ms  n7 has read its data from the other owners
- 17501.000 ms  n3 has read its data from the other owners
+ 17102.000 ms  n1 has read its data from the other owners
+ 17500.400 ms  n5 has read its data from the other owners
+ 17500.400 ms  n6 has read its data from the other owners
+ 17500.400 ms  n4 has read its data from the other owners
+ 17500.400 ms  n7 has read its data from the other owners
+ 17500.600 ms  n3 has read its data from the other owners
  17801.100 ms  n1 lives in epoch 3
  17801.300 ms  n3 lives in epoch 3
  17801.300 ms  n4 lives in epoch 3

@@ -22,7 +22,8 @@ impl Proposal {
     pub fn wants_turn(&self) -> bool {
         let reads_first =
             !self.is_write() || self.command.is_often_skipped() && self.client.tag != OWN_TAG;
-        !self.has_turn && (!reads_first || self.attempts >= QUICK_READS + self.unanswered)
+        let has_read = !reads_first || self.attempts >= QUICK_READS + self.unanswered;
+        !self.has_turn && has_read && !self.is_census()
     }
 
     /// Further reads would find the same.
@@ -109,6 +110,10 @@ impl Proposal {
         if let Refused::OtherBallot { promised } = reason {
             self.highest = self.highest.max(promised);
             self.current.is_contended = true;
+            // Only a higher ballot can repair that owner.
+            if let Phase::Repairing { .. } = self.phase {
+                self.stop_reading();
+            }
         }
         let is_needed =
             self.repair.as_ref().is_some_and(|it| [it.to, ctx.settings.id].contains(&from));

@@ -27,7 +27,7 @@ impl Read {
             Purpose::HandBack { .. } => {
                 Completion::HandBack { key: key(), without: self.without_copy(ctx) }
             }
-            purpose @ Purpose::Collect { .. } => {
+            purpose @ (Purpose::Collect { .. } | Purpose::Expire) => {
                 let (result, has_differed) = (self.gathered(), self.has_differed);
                 Completion::Collect { key: key(), purpose, result, has_differed }
             }

@@ -131,7 +131,7 @@ impl Checker {
         self.read_at_all.remove(key);
         let is_late = sent.at_us + self.timeouts.of(sent) > u64::from(timing.grace_ms()) * 1_000;
         let is_purged = self.keyspaces.purges.iter().any(|it| it.0.covers(key));
-        if is_late && !self.is_linearizable(sent) || is_purged {
+        if is_late || is_purged {
             self.keyspaces.revived.insert(key.clone());
         }
     }

@@ -99,6 +99,7 @@ impl Generator {
         self.times(&mut set);
         self.links(&mut set);
         self.repair(&mut set);
+        self.maintenance(seed, &mut set);
         let setup = self.maybe_located(Setup(pairs), seed, shape);
         self.maybe_operated(setup, shape)
     }
@@ -111,6 +112,27 @@ impl Generator {
             set("repair", "merkle");
             set("repair.depth", self.pick(&["1", "6"]));
             set("repair.interval_ms", self.pick(&["50", "500"]));
+            // A refinement takes an epoch.
+            if self.faults.contains(&Fault::Members) && self.chance(50) {
+                set("repair.keys_per_leaf", "1");
+            }
+        }
+    }
+
+    fn maintenance(&mut self, seed: u64, set: &mut impl FnMut(&str, &str)) {
+        if seed % 5 == 1 {
+            // So few ranges that their leaves can have more than one key each.
+            set("partitioning", "vnodes");
+            set("partitioning.per_node", "1");
+        }
+        if self.chance(25) {
+            set("scrub", self.pick(&["1s", "7s"]));
+        }
+        if self.chance(15) {
+            set("background_kib_per_s", "64");
+        }
+        if self.chance(40) {
+            set("placing", self.pick(&["constant(1ms)", "uniform(1ms, 300ms)"]));
         }
     }
 

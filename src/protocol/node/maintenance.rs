@@ -1,0 +1,130 @@
+//! Drives the jobs that keep this node's disk and its summary in order, and reports on all jobs.
+
+use crate::step_context::StepContext;
+use crate::view::View;
+use crate::{Effect, Input, Node, Now};
+use bytes::Bytes;
+use quorate_api::jobs::{Cost, Job, Progress};
+
+impl Node {
+    /// What each background job has read, sent and written.
+    pub fn job_costs(&self) -> Vec<(Job, Cost)> {
+        self.jobs.costs()
+    }
+
+    /// The background jobs that have run for a second or more.
+    pub fn running_jobs(&self) -> Vec<Progress> {
+        self.jobs.progress()
+    }
+
+    /// About how many bytes of tombstones and expired values wait for the next pass.
+    pub fn due_bytes(&self) -> u64 {
+        self.dues.due_bytes()
+    }
+
+    /// The summary of its records, for [`Node::import_summary`] at the next start. Call it after
+    /// the last step. It is valid only if all saves succeed, and the disk does not change until
+    /// then.
+    pub fn export_summary(&self) -> Option<Vec<u8>> {
+        self.summary
+            .encode(&self.settings, self.keyspaces.locks())
+            .filter(|_| !self.replica.read_only)
+    }
+
+    /// Spares the node a pass through its records. Call it after [`Node::negotiate`], and before
+    /// the first step. False: it is damaged, or of other settings.
+    pub fn import_summary(&mut self, saved: &[u8]) -> bool {
+        self.summary.decode(&self.settings, self.keyspaces.locks(), saved).is_some()
+    }
+
+    /// Lets each job take its turn at a judgement.
+    pub(super) fn tend_jobs(&mut self, now: Now, out: &mut Vec<Effect>) {
+        self.jobs.is_judging = true;
+        self.floor.load(out);
+        self.summary.advance_scrub(&self.settings, now.wall_us);
+        self.go_on_summarizing(now, out);
+        self.go_on_cleaning(now, out);
+        let (coordinator, replica, mut ctx) = self.split(now, out);
+        replica.tend(&mut ctx);
+        if ctx.keyspaces.is_purging() {
+            self.go_on_purging(now, out);
+        } else {
+            coordinator.tend(&mut ctx);
+        }
+        self.go_on_bootstrapping(now, out);
+        self.tell_complete();
+        self.decide(now, out, crate::epochs::Epochs::offer_features);
+        self.tend_keyspaces(now, out);
+        let (view, summary) = (view!(self), &self.summary);
+        self.epochs.refine(&view, || summary.wanted_refinement());
+        self.propose(now, out);
+        self.jobs.is_judging = false;
+        self.observe_jobs(now.mono_us);
+    }
+
+    fn observe_jobs(&mut self, now_us: u64) {
+        let pass = |job| (job, self.summary.running().filter(|it| it.0 == job).map(|it| it.1));
+        let search = self.epochs.fenced().and(self.replica.search.progress(self.epoch()));
+        let own = [
+            pass(Job::Summary),
+            pass(Job::Scrub),
+            (Job::Cleanup, self.cleanup.progress()),
+            (Job::Search, search),
+            (Job::Purge, self.purger.progress()),
+            (Job::StreamIn, self.intake.bootstrap().map(|it| it.progress())),
+        ];
+        for (job, done) in own.into_iter().chain(self.coordinator.progress()) {
+            self.jobs.observe(job, now_us, done);
+        }
+    }
+
+    fn go_on_summarizing(&mut self, now: Now, out: &mut Vec<Effect>) {
+        // Their removals take no latch.
+        if !self.is_purging() && !self.cleanup.is_removing() {
+            out.extend(self.summary.read_next(now.mono_us, &self.jobs, self.replica.unsaved()));
+        }
+    }
+
+    pub(super) fn summarized(
+        &mut self,
+        now: Now,
+        page: Result<Vec<(Bytes, Bytes)>, String>,
+        out: &mut Vec<Effect>,
+    ) {
+        self.jobs.read(self.summary.running().map_or(Job::Summary, |it| it.0), now.mono_us, &page);
+        let (_, replica, mut ctx) = self.split(now, out);
+        replica.find_unnoted(&mut ctx, page.as_deref().unwrap_or_default());
+        let keyspaces = &self.keyspaces;
+        self.summary
+            .add(now.mono_us, page.ok(), |key, it| keyspaces.protocol_at(key).digest(key, it));
+        self.go_on_summarizing(now, out);
+    }
+
+    fn go_on_cleaning(&mut self, now: Now, out: &mut Vec<Effect>) {
+        // An empty node in the first epoch may have been restored from a later one.
+        if self.cleanup.is_done() || self.is_bootstrapping() && self.epoch() == 1 {
+            return;
+        }
+        let mut cleanup = std::mem::take(&mut self.cleanup);
+        let (_, replica, mut ctx) = self.split(now, out);
+        cleanup.go_on(&mut ctx, |ctx: &StepContext| !replica.changes_what_it_gave_away(ctx));
+        self.cleanup = cleanup;
+    }
+
+    /// Handles the result of the cleanup's storage operation.
+    pub(super) fn cleaned(&mut self, now: Now, result: Input, out: &mut Vec<Effect>) {
+        let mut cleanup = std::mem::take(&mut self.cleanup);
+        // A scan that has failed is tried again at the next judgement.
+        let goes_on = !matches!(result, Input::Scanned { result: Err(_), .. });
+        match result {
+            Input::Scanned { result, .. } => cleanup.scanned(&mut self.split(now, out).2, result),
+            Input::Saved { result: Ok(()), .. } if !self.replica.read_only => cleanup.saved(),
+            _ => self.replica.read_only = true,
+        }
+        self.cleanup = cleanup;
+        if goes_on {
+            self.go_on_cleaning(now, out);
+        }
+        self.tell_complete();
+    }
+}

@@ -1,0 +1,43 @@
+//! Hands this node's proposal for the next epoch to the coordinator, once its placement is ready.
+
+use crate::step_context::OWN_TAG;
+use crate::{Effect, Node, Now, Placed, Placing};
+use quorate_api::{Failure, Reply};
+
+impl Node {
+    /// Makes the node compute placements ahead. The shell must then call [`Node::take_placing`]
+    /// after its steps, run each result elsewhere, and pass that to [`Node::placed`].
+    pub fn offload_placements(&mut self) {
+        self.placer.is_enabled = true;
+    }
+
+    pub fn take_placing(&mut self, now: Now) -> Option<Placing> {
+        self.placer.take(now.mono_us)
+    }
+
+    /// A proposal that has waited for it goes ahead at the next judgement.
+    pub fn placed(&mut self, now: Now, placed: Placed) {
+        self.placer.placed(now.mono_us, placed);
+    }
+
+    pub(super) fn propose(&mut self, now: Now, out: &mut Vec<Effect>) {
+        let view = self.view();
+        let (intent, is_overtaken) = (self.epochs.intent(&view), self.epochs.is_overtaken(&view));
+        let cluster = (&self.settings.base, &*self.routing);
+        if intent
+            .is_some_and(|it| !is_overtaken && self.placer.holds(now.mono_us, cluster, it, out))
+        {
+            return;
+        }
+        let Some(request) = self.epochs.take_request() else { return };
+        self.placer.release();
+        let (coordinator, _, mut ctx) = self.split(now, out);
+        match is_overtaken {
+            true => ctx.reply(
+                OWN_TAG,
+                Reply::Failed(Failure::OtherVersion { context: Default::default() }),
+            ),
+            false => coordinator.client(&mut ctx, OWN_TAG, request),
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Keeps the Merkle summary from an orderly stop until the next start, in the file `summary`.
+//!
+//! It begins with a stamp: the actor of the process that wrote it, and the checkpoint of that stop.
+//! The actor is drawn at each start. So the file counts only for the very next start on the same
+//! folder, and only if the engine has lost nothing. The node checks the rest by its checksum.
+
+use super::assembly::Data;
+use super::identity::Identity;
+use quorate_protocol::Node;
+use std::{fs, io};
+
+const FILE: &str = "summary";
+
+fn stamp(actor: u64, checkpoint: u64) -> Vec<u8> {
+    [actor, checkpoint].map(u64::to_be_bytes).concat()
+}
+
+/// Call it after the last checkpoint. A torn file does no harm, so it needs no fsync.
+pub fn save(identity: &Identity, summary: &[u8]) {
+    let stamp = stamp(identity.boot().actor, identity.checkpoint());
+    if let Err(error) = fs::write(identity.folder().join(FILE), [&stamp[..], summary].concat()) {
+        tracing::warn!("cannot save the Merkle summary; the next start will rebuild it: {error}");
+    }
+}
+
+/// Gives the node its summary if that is valid, and removes the file.
+pub fn restore(identity: &Identity, data: Data, node: &mut Node) {
+    let path = identity.folder().join(FILE);
+    let saved = match fs::read(&path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return,
+        read => read.unwrap_or_default(),
+    };
+    let expected = identity.last_stop.filter(|_| data == Data::Whole);
+    let summary = expected.and_then(|(actor, at)| saved.strip_prefix(&stamp(actor, at)[..]));
+    if !summary.is_some_and(|it| node.import_summary(it)) {
+        tracing::warn!(
+            "the saved Merkle summary is damaged, stale or of another folder; rebuilding it"
+        );
+    }
+    // The next start would refuse it anyway.
+    let _ = fs::remove_file(path);
+}
