@@ -65,7 +65,8 @@ fn expiry_large_sets_many_siblings_and_any_counter_come_through_unchanged() {
 #[test]
 fn a_user_who_is_no_admin_imports_with_a_warning_about_expiry() {
     let tls = "{ca: certs/ca.crt, certificate: 'certs/n{id}.crt', key: 'certs/n{id}.key'}";
-    let settings = "replication: {n: 1, linearizable: [app/l]}, users: certs/users.yaml";
+    let settings = "replication: {n: 1, linearizable: [app/l]}, users: certs/users.yaml, \
+        keyspaces: [{name: ttl, prefix: app/t, ttl_ms: 86400000}]";
     let mut cluster = Cluster::prepare(1, &format!("{{{settings}, tls: {tls}}}"));
     let (folder, seed) = (cluster.config_path(1).with_file_name(""), cluster.grpc(1));
     let run = |line: &str| {
@@ -84,12 +85,15 @@ fn a_user_who_is_no_admin_imports_with_a_warning_about_expiry() {
     until("it takes a write", || app("put app/1 v").0);
     let all = ["app/1", "app/2", "app/l"]
         .map(|key| json!({"key": key, "value": "w", "expires_at_ms": LATE_MS}));
-    std::fs::write(folder.join("input"), lines(&all)).unwrap();
+    // A put may hit a time of expiry exactly, but it can never avoid a default TTL.
+    let endless = json!({"key": "app/t", "value": "w"});
+    std::fs::write(folder.join("input"), lines(&all) + &lines(&[endless])).unwrap();
     let (succeeded, _, said) = app("import input");
     assert!(succeeded && said.matches("lacks the role admin").count() == 1, "{said}");
     let found = by_key(&app("export --prefix app/").1);
     assert_eq!(found["app/l"], all[2]);
     assert!(found["app/1"]["value"] == "w" && found["app/2"]["expires_at_ms"].is_u64());
+    assert!(found["app/t"]["expires_at_ms"].as_u64() > Some(LATE_MS));
 
     assert!(app("backup saved --prefix app/").0 && app("put app/l x").0);
     let (succeeded, _, said) = app("restore saved --overwrite --key app/l");
