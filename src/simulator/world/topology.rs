@@ -111,6 +111,11 @@ impl World {
         node.is_some_and(|it| self.follows_fork || self.has_unknown_owner(&it.cluster_state()))
     }
 
+    /// Whether a running node has other keyspaces than the latest epoch.
+    pub(crate) fn has_other_keyspaces(&self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|it| it.shared_settings().keyspaces[..] != self.keyspaces[..])
+    }
+
     fn has_unknown_owner(&self, state: &ClusterState) -> bool {
         self.routing.shares().keys().any(|id| !state.has(*id) && !state.removed.contains(id))
     }

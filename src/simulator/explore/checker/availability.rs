@@ -168,7 +168,8 @@ impl Checker {
 
     /// If most of the first members have lost their disks, they may take themselves for one.
     pub(super) fn may_be_a_new_cluster(&self, world: &World, node: NodeId) -> bool {
-        (world.is_outdated(node) || world.is_apart(node)) && self.may_fork(world)
+        (world.is_outdated(node) || world.is_apart(node) || world.has_other_keyspaces(node))
+            && self.may_fork(world)
     }
 
     /// Founders that look for their cluster must also have been cut off from its present members.
