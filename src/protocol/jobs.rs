@@ -15,8 +15,12 @@ const DEFAULT_KIB_PER_S: u64 = 64 << 10;
 /// What a record costs beside its bytes.
 const RECORD_BYTES: usize = 256;
 
-/// Clients wait while the event loop handles a page.
-const PAGE: PageSize = (1_024, 1 << 20);
+/// Beside requests, the scans get so much of a core with the default budget, and more with a larger
+/// one. On a slow machine, this limit is reached before the budget.
+const CORE_PERCENT: u64 = 10;
+
+/// Clients wait while the event loop handles a page. This takes well below a millisecond.
+pub(crate) const PAGE: PageSize = (64, 128 << 10);
 const PAGES_PER_S: u64 = 50;
 
 /// A job is reported once it has run for so long.
@@ -56,6 +60,11 @@ impl Jobs {
     pub fn page(&self) -> PageSize {
         let bytes = PAGE.1.min((self.bytes_per_s / PAGES_PER_S) as usize);
         (PAGE.0.min(bytes.div_ceil(RECORD_BYTES)), bytes)
+    }
+
+    pub fn core_percent(&self) -> u32 {
+        let scaled = CORE_PERCENT * self.bytes_per_s / (DEFAULT_KIB_PER_S << 10);
+        scaled.clamp(CORE_PERCENT, 100) as u32
     }
 
     /// How long it takes to read so much, if no other job runs.

@@ -47,6 +47,10 @@ impl<T> Table<T> {
         id
     }
 
+    pub fn get(&self, id: u64) -> Option<&T> {
+        self.slots.get((id & SLOT_MASK) as usize).filter(|slot| slot.id == id)?.value.as_ref()
+    }
+
     pub fn get_mut(&mut self, id: u64) -> Option<&mut T> {
         let slot = self.slots.get_mut((id & SLOT_MASK) as usize)?;
         if slot.id == id { slot.value.as_mut() } else { None }

@@ -90,3 +90,8 @@ pub fn wall_us() -> u64 {
 pub fn machine_us() -> i64 {
     read_us(ClockId::Monotonic)
 }
+
+/// The processor time that the calling thread has used.
+pub fn thread_cpu_us() -> u64 {
+    read_us(ClockId::ThreadCPUTime) as u64
+}

@@ -34,16 +34,16 @@ use super::peers::Peers;
 use super::sessions::Sessions;
 use super::shared::Shared;
 use super::socket::Socket;
-use super::storage::{Range, Saves, Storage};
+use super::storage::{BackgroundScan, Range, Saves, Storage};
 use super::waiting::{Kind, Pending, Waiter, Waiting, fields};
 use bytes::Bytes;
 use event_loop::Owner;
 use mio::Poll;
 use quorate_api::cluster::FEATURES;
 use quorate_api::room::has_room;
-use quorate_api::{Failure, Operation, Reply, Request};
+use quorate_api::{Failure, Message, Operation, Reply, Request};
 use quorate_engine::Write;
-use quorate_protocol::{Effect, Event, Health, Input, Node, Now, Timer};
+use quorate_protocol::{Effect, Event, Health, Input, Node, Now, Ticket, Timer};
 use std::sync::Arc;
 use timers::{Pace, Timers};
 use tokio::sync::oneshot;
@@ -74,6 +74,9 @@ const FILLS_US: u64 = 10_000_000;
 /// How long they wait for peers that do not hear this node. A peer's first heartbeats may have been
 /// sent before this node's own link to it was up.
 const CONFIRMS_US: u64 = 2_000_000;
+
+/// Background jobs yield for so long after an answer to a client or a coordinator.
+const SERVES_US: u64 = 1_000_000;
 
 pub struct Driver {
     pub node: Node,
@@ -113,6 +116,7 @@ pub struct State {
     /// The next round must not wait.
     at_once: bool,
     pace: Pace,
+    serves_until_us: u64,
     ended: bool,
     /// Since then clients have waited to be let in.
     started_us: Option<u64>,
@@ -448,6 +452,9 @@ impl Driver {
         match effect {
             Effect::Send { to, message } => {
                 self.state.stats.sent.count(&message);
+                if matches!(message, Message::Found { .. } | Message::Stored { .. }) {
+                    self.state.serves_until_us = self.now.mono_us + SERVES_US;
+                }
                 self.peers.send(to, message);
             }
             Effect::Load { ticket, key, expires_us } => {
@@ -463,18 +470,29 @@ impl Driver {
                 }
             }
             Effect::Scan { ticket, after, until, limit, bytes } => {
-                self.storage.scan(ticket, Range { after, until, limit, bytes });
+                self.scan(ticket, Range { after, until, limit, bytes });
             }
             Effect::Save { ticket, key, record, expires_s } => {
                 self.state.saves.put(ticket, key, record, expires_s);
             }
             Effect::Expire { up_to_s } => self.storage.engine().expire(up_to_s),
             Effect::Remove { ticket, key } => self.state.saves.push(ticket, Write::Remove { key }),
-            Effect::Reply { tag, reply } => self.reply(tag, reply),
+            Effect::Reply { tag, reply } => {
+                self.state.serves_until_us = self.now.mono_us + SERVES_US;
+                self.reply(tag, reply);
+            }
             Effect::Timer { at_us, timer } => self.state.timers.set(timer, at_us),
             Effect::Topology(_) => self.follow(),
             Effect::Event(event) => self.log_event(event),
         }
+    }
+
+    fn scan(&self, ticket: Ticket, range: Range) {
+        let Some(percent) = self.node.background_percent(ticket) else {
+            return self.storage.scan(ticket, range);
+        };
+        let percent = if self.now.mono_us < self.state.serves_until_us { percent } else { 100 };
+        self.storage.scan_in_background(BackgroundScan { ticket, range, percent });
     }
 
     /// Switches to the members of a new epoch. First writes them to disk, so that after a crash the

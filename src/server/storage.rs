@@ -3,6 +3,7 @@
 //! ```text
 //!   driver ─ peek ──────────────► engine          memory and the page cache answer at once
 //!          ─ OnDisk ─► readers ──► engine.get ──► inbox
+//!          ─ a background job's scan ─► scanner, which yields ─► inbox
 //!          ─ round's saves ─► writer: everything that is queued, one engine.commit ─► inbox
 //! ```
 //!
@@ -11,9 +12,11 @@
 //! many bytes, the readers also get the records that are in memory.
 
 mod loads;
+mod scanner;
 mod watchdog;
 
 pub use loads::Range;
+pub use scanner::BackgroundScan;
 pub use watchdog::HANGS;
 
 use super::clocks::Clocks;
@@ -25,6 +28,7 @@ use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED, needs_sync};
 use quorate_protocol::{Input, Ticket};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::thread::{self, JoinHandle};
@@ -83,6 +87,7 @@ pub struct Storage {
     commits: Commits,
     saves: Queue<Saves>,
     loads: Queue<Loads>,
+    background_scans: Queue<VecDeque<BackgroundScan>>,
     /// Of saves that are queued or being committed.
     waiting_bytes: AtomicUsize,
     clocks: Clocks,
@@ -238,6 +243,7 @@ impl Storage {
             commits,
             saves: Queue::default(),
             loads: Queue::default(),
+            background_scans: Queue::default(),
             waiting_bytes: AtomicUsize::new(0),
             clocks,
             quick_commits: AtomicU32::new(0),
@@ -254,7 +260,7 @@ impl Storage {
                     .name(name)
                     .spawn(move || work(&storage, &storage.watchdogs[number], &inbox))
             };
-        let mut threads = Vec::with_capacity(READERS + 1);
+        let mut threads = Vec::with_capacity(READERS + 2);
         if commits == Commits::Threaded {
             threads.push(spawn("writer".into(), READERS, Storage::write, inbox.clone())?);
         }
@@ -262,6 +268,7 @@ impl Storage {
             let name = format!("reader-{number}");
             threads.push(spawn(name, number, Storage::read, inbox.for_readers())?);
         }
+        threads.push(scanner::spawn(Arc::clone(&storage), inbox.for_readers())?);
         *storage.threads.lock() = threads;
         Ok(storage)
     }
@@ -441,6 +448,8 @@ impl Storage {
         self.saves.close();
         self.loads.state.lock().work.clear();
         self.loads.close();
+        self.background_scans.state.lock().work.clear();
+        self.background_scans.close();
         for thread in self.threads.lock().drain(..) {
             if thread.join().is_err() {
                 tracing::error!("a storage thread had panicked");

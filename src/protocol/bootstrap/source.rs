@@ -25,7 +25,9 @@ const SLOWEST_BYTE_US: u64 = 8;
 const SILENT_AFTER: u64 = 3;
 
 /// The least and the most pages in flight. With two, one is read while the other is stored.
-const WINDOW: [usize; 2] = [2, 8];
+const WINDOW: [usize; 2] = [2, 64];
+/// A page has at least one record, however large. Then fewer pages are in flight.
+const WINDOW_BYTES: usize = 16 << 20;
 
 pub(super) struct Source {
     pub id: NodeId,
@@ -222,7 +224,7 @@ impl Source {
             self.fastest_us = self.fastest_us.min(took_us);
             let queues = took_us > self.fastest_us + self.fastest_us / 2;
             let window = if queues { self.window - 1 } else { self.window + 1 };
-            self.window = window.clamp(WINDOW[0], WINDOW[1]);
+            self.window = window.min(WINDOW_BYTES / bytes.max(1)).clamp(WINDOW[0], WINDOW[1]);
         }
         self.again_us = now_us + self.patience_us + 2 * self.page_us;
         is_taken

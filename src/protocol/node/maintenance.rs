@@ -2,7 +2,7 @@
 
 use crate::step_context::StepContext;
 use crate::view::View;
-use crate::{Effect, Input, Node, Now};
+use crate::{Effect, Input, Node, Now, Ticket};
 use bytes::Bytes;
 use quorate_api::jobs::{Cost, Job, Progress};
 
@@ -15,6 +15,12 @@ impl Node {
     /// The background jobs that have run for a second or more.
     pub fn running_jobs(&self) -> Vec<Progress> {
         self.jobs.progress()
+    }
+
+    /// The percentage of a core that an open [`Effect::Scan`] and the other scans of background
+    /// jobs should use while requests come. None: a client waits for this scan.
+    pub fn background_percent(&self, scan: Ticket) -> Option<u32> {
+        (!self.replica.is_listing(scan)).then(|| self.jobs.core_percent())
     }
 
     /// About how many bytes of tombstones and expired values wait for the next pass.

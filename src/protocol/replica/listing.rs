@@ -6,7 +6,7 @@
 use super::{Load, Replica, refuse};
 use crate::step_context::StepContext;
 use crate::storage::SYSTEM_PREFIX;
-use crate::{Effect, cursor, storage};
+use crate::{Effect, Ticket, cursor, storage};
 use bytes::Bytes;
 use quorate_api::scan::ListRequest;
 use quorate_api::{Message, Refused};
@@ -28,6 +28,10 @@ impl Replica {
         self.listing_bytes += bytes;
         let ticket = self.loads.insert(Load::List { from, request });
         ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
+    }
+
+    pub fn is_listing(&self, ticket: Ticket) -> bool {
+        matches!(self.loads.get(ticket), Some(Load::List { .. }))
     }
 
     pub(super) fn listed(

@@ -5,6 +5,7 @@
 
 use super::{Load, Replica};
 use crate::bootstrap::Page;
+use crate::jobs::PAGE;
 use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use crate::tokens::Tokens;
@@ -18,11 +19,7 @@ use quorate_strategies::{NodeId, Token};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// The most records of a page.
-const PAGE_RECORDS: usize = 512;
-/// The size after which a page takes no further record.
-const PAGE_BYTES: usize = 4 << 20;
-/// Clients wait while a page is handled. So it is no larger than the throttle needs.
+/// A low rate means a slow link, so it makes the pages smaller.
 const PAGES_PER_S: u64 = 100;
 /// A page takes no further scan after so long, or its receiver would ask again.
 const PAGE_US: u64 = 20_000;
@@ -102,8 +99,8 @@ impl Replica {
     /// Begins the next scan, or ends the page.
     fn read_on(&mut self, ctx: &mut StepContext, reading: Box<Reading>) {
         let most = ((ctx.settings.limits.stream_kib_per_s << 10) / PAGES_PER_S) as usize;
-        let limit = PAGE_RECORDS.saturating_sub(reading.entries.len());
-        let bytes = PAGE_BYTES.min(most).saturating_sub(size(&reading.entries));
+        let limit = PAGE.0.saturating_sub(reading.entries.len());
+        let bytes = PAGE.1.min(most).saturating_sub(size(&reading.entries));
         let has_room = limit > 0 && bytes > 0 && ctx.now.mono_us <= reading.began_us + PAGE_US;
         if !has_room || reading.walk.position().is_none() {
             return reading.finish(ctx);

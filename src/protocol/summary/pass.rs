@@ -89,9 +89,7 @@ impl RecordSummary {
         jobs: &Jobs,
         in_progress: impl Iterator<Item = (Bytes, u64)>,
     ) -> Option<Effect> {
-        // The periodic scrub takes one page at each judgement.
-        let is_urgent = !self.has_read_all() || self.scrub.is_ordered;
-        if self.is_reading || !jobs.allows(now_us) || !is_urgent && !jobs.is_judging {
+        if self.is_reading || !jobs.allows(now_us) {
             return None;
         }
         if self.pass.is_none() {

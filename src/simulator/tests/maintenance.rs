@@ -115,7 +115,7 @@ fn a_join_reads_sends_and_removes_little_more_than_it_moves() {
     assert!(per_gained(Job::StreamOut, |it| it.read.records) <= 3.3);
     // The sources answer only once the epoch has settled, and then all send their first page.
     let repeated = total(&world, Job::StreamOut, |it| it.sent.records) - gained as u64;
-    assert!(repeated <= 3 * 512, "{repeated}");
+    assert!(repeated <= 3 * 64, "{repeated}");
     assert!((0.99..1.01).contains(&per_gained(Job::Cleanup, |it| it.written.records)));
     assert!(per_gained(Job::Cleanup, |it| it.read.records) <= 1.1);
     assert_right_summaries(&world);
@@ -135,7 +135,7 @@ fn a_distant_empty_node_has_several_pages_in_flight_and_resumes() {
     until(&mut world, |it| !it.node(NodeId(3)).unwrap().is_bootstrapping());
     assert!(records(&world, 3).len() as u64 >= 4 * KEYS);
     let repeated = total(&world, Job::StreamOut, |it| it.sent.records) - 4 * KEYS;
-    assert!(repeated <= 8 * 512, "{repeated}");
+    assert!(repeated <= 64 * 64, "{repeated}");
 }
 
 #[test]
