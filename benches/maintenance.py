@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures what restarts and membership changes cost a loaded cluster, and checks the targets.
 
-Three nodes with N = 3 and `memory_mib: 512` get values of 1,000 random bytes. Then eight clients
-write new keys and read them back, 200 requests a second in all, while the steps run. Latency counts
+Three nodes with N = 3 and `memory_mib: 512` are filled with random values. Then eight clients write
+new keys of 1 KB and read them back, 200 requests a second in all, while the steps run. Latency counts
 from the time at which a request was due. The exit code is 1 if a target is missed.
 """
 
@@ -77,11 +77,11 @@ class Load:
             thread.join()
 
 
-def fill(cluster: Cluster, keys: int) -> None:
+def fill(cluster: Cluster, keys: int, value_bytes: int) -> None:
     job = subprocess.Popen(cluster.command("import"), stdin=subprocess.PIPE, stdout=sys.stderr)
     assert job.stdin
     for number in range(keys):
-        value = base64.b64encode(os.urandom(750))
+        value = base64.b64encode(os.urandom(value_bytes * 3 // 4))
         job.stdin.write(b'{"key":"user%010d","value":"%s"}\n' % (number, value))
     job.stdin.close()
     if job.wait() != 0:
@@ -184,11 +184,12 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", type=Path)
     parser.add_argument("--keys", type=int, default=300_000)
-    parser.add_argument("--folder", type=Path, help="for the data: about 5 kB a key")
+    parser.add_argument("--value-bytes", type=int, default=1_000)
+    parser.add_argument("--folder", type=Path, help="needs five times the size of the values")
     arguments = parser.parse_args()
     with Cluster(arguments.binary, arguments.folder, {"limits": {"memory_mib": 512}}) as cluster:
         cluster.start(*FOUNDERS)
-        fill(cluster, arguments.keys)
+        fill(cluster, arguments.keys, arguments.value_bytes)
         cluster.run("hints", "wait")
         settle(cluster)
         load = Load(cluster)
