@@ -18,6 +18,7 @@ pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "cassandra_node",
     "cassandra_quorum",
     "compaction",
+    "compaction_large",
     "conflict",
     "data_centers",
     "detection",
