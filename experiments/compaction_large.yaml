@@ -2,10 +2,12 @@
 #
 # One node holds 3 GB in values of 10 KB, and each record is overwritten three times on average.
 # Memtables and tables have their default sizes. The strategies have the same ratios and thresholds
-# as in compaction.yaml. A trial needs up to 12 GB of disk, and a few minutes.
+# as in compaction.yaml.
 #
 # Expected: the same order as with 30 MB. Leveled compaction keeps the fewest old versions, and
 # size-tiered compaction writes least.
+#
+# Duration: up to 90 minutes. A trial needs up to 12 GB of disk.
 name: compaction_large
 question: With 3 GB, which compaction strategy writes least at equal space amplification?
 answer: {tradeoff: [space_amplification, write_amplification]}
@@ -23,9 +25,9 @@ workload:
 records: 300000
 load: {mode: closed, outstanding: 16}
 # `measure_s` is only a time limit here.
-phases: {settle_s: 1, warm_up_s: 0, measure_s: 3600}
+phases: {settle_s: 1, warm_up_s: 0, measure_s: 900}
 measure: [storage]
-repeats: 1
+repeats: 2
 retry_disturbed: 0
 matrix:
   operations: [1200000]
