@@ -244,7 +244,10 @@ impl Source {
         page.stage = if has_all { Stage::Stored } else { Stage::Unasked };
         match next.filter(|next| page.through.as_ref().is_none_or(|last| next < last)) {
             _ if !has_all => {}
-            None => self.width.iter_mut().for_each(Width::widen),
+            None => {
+                let both = self.width.as_mut().zip(page.through.as_ref());
+                both.into_iter().for_each(|(width, last)| width.widen(&page.after, last));
+            }
             Some(next) => {
                 let first = || wanted().map(|wanted| Width { wanted, tokens: 0, sparse: 0 });
                 self.width = self.width.take().or_else(first);
@@ -266,16 +269,23 @@ impl Source {
 }
 
 impl Width {
+    /// The wanted tokens between two storage keys.
+    fn between(&self, after: &[u8], last: &[u8]) -> u128 {
+        let [from, to] = [after, last].map(|key| self.wanted.below(storage::token(key)));
+        to.saturating_sub(from)
+    }
+
     /// A page between these storage keys was full. Most of the next ones shall not be.
     fn fit(&mut self, after: &[u8], last: &[u8]) {
-        let [from, to] = [after, last].map(|key| self.wanted.below(storage::token(key)));
-        let covered = to.saturating_sub(from);
+        let covered = self.between(after, last);
         (self.tokens, self.sparse) = ((covered - covered / 8).max(1), 0);
     }
 
-    /// Slowly at first, but each page doubles it after sixteen.
-    fn widen(&mut self) {
+    /// One was not. The next ones are a little wider than it, or twice as wide after sixteen such
+    /// pages. So the width at most doubles in a round trip, however many are in flight.
+    fn widen(&mut self, after: &[u8], last: &[u8]) {
         self.sparse = (self.sparse + 1).min(16);
-        self.tokens = (self.tokens + self.tokens * self.sparse / 16 + 1).min(1 << u64::BITS);
+        let covered = self.between(after, last);
+        self.tokens = self.tokens.max(covered + covered * self.sparse / 16 + 1);
     }
 }
