@@ -44,9 +44,11 @@
 //!   has not answered for as long.
 
 mod intake;
+mod shedding;
 mod source;
 
 pub(crate) use intake::{Intake, Next};
+pub(crate) use shedding::SHEDDING;
 
 use super::epoch_check::{Answer, EpochCheck};
 use super::membership::Membership;
@@ -199,8 +201,18 @@ impl Bootstrap {
         let was_in_part = self.epoch_check.allows_reading() && !self.epoch_check.is_passed();
         self.epoch_check.answered(from, id, answer);
         if was_in_part && self.epoch_check.is_passed() {
-            self.sources.iter_mut().for_each(|it| it.move_to(storage::all_records().0));
+            self.start_over();
         }
+    }
+
+    fn start_over(&mut self) {
+        self.sources.iter_mut().for_each(|it| it.move_to(storage::all_records().0));
+    }
+
+    /// Whether a page of a source with a whole disk has been stored.
+    fn has_read(&self) -> bool {
+        let (start, _) = storage::all_records();
+        self.sources.iter().any(|it| it.is_new != Some(true) && (it.is_read || it.after != start))
     }
 
     /// Notes which sources are down and leave the cluster.
@@ -294,13 +306,13 @@ impl Bootstrap {
     }
 
     /// The pages to ask for now. If sources `spare` what this node has, none overtakes an earlier
-    /// one, unless that is silent.
-    fn ask(&mut self, now: Now, spare: bool) -> Vec<Page> {
+    /// one, unless that is silent. Unless it `may_read`, it only asks whether they answer.
+    fn ask(&mut self, now: Now, spare: bool, may_read: bool) -> Vec<Page> {
         if now.mono_us < self.next_us {
             return Vec::new();
         }
         self.has_news = false;
-        let begins = now.mono_us >= self.begins_us && self.epoch_check.allows_reading();
+        let begins = may_read && now.mono_us >= self.begins_us && self.epoch_check.allows_reading();
         let (mut pages, mut frontier) = (Vec::new(), None::<Bytes>);
         for source in self.sources.iter_mut().filter(|source| !source.is_read) {
             let (peer, only_gained) = (source.id, !self.is_new);

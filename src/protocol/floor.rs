@@ -79,9 +79,13 @@ impl Floor {
     }
 
     /// Takes that of a source out of its page.
-    pub fn detach(&mut self, page: &mut Vec<(Bytes, Record)>, out: &mut Vec<Effect>) {
-        if let Some((_, record)) = page.pop_if(|it| it.0 == KEY) {
-            self.raise(ballots(&record).0, out);
-        }
+    pub fn detach(
+        &mut self,
+        page: &mut Vec<(Bytes, Record)>,
+        out: &mut Vec<Effect>,
+    ) -> Option<Ballot> {
+        let (theirs, _) = ballots(&page.pop_if(|it| it.0 == KEY)?.1);
+        self.raise(theirs, out);
+        Some(theirs)
     }
 }

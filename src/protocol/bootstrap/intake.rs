@@ -1,5 +1,6 @@
 //! When a node begins to read its data, what it does with the pages, and when it ends.
 
+use super::shedding::Shedding;
 use super::{Bootstrap, PROGRESS, Page, Storing};
 use crate::clock::Clock;
 use crate::epoch_check::Answer;
@@ -11,7 +12,7 @@ use crate::{Branch, Counters, Effect, Event, Now, Routing, Settings, Space};
 use bytes::Bytes;
 use quorate_api::guarantees::Guarantees;
 use quorate_api::jobs::Job;
-use quorate_api::{Message, Refused, RequestId};
+use quorate_api::{Ballot, Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 use std::collections::BTreeMap;
@@ -34,6 +35,9 @@ pub(crate) struct Intake {
     /// The incarnations that ran on this disk, oldest first. It has what those before the first
     /// one did, or is reading it. None: it was found to be outdated.
     starts_on_disk: Option<Vec<u64>>,
+    pub shedding: Option<Box<Shedding>>,
+    /// Since the disk was last found to be lost.
+    has_shed: bool,
 }
 
 /// What the replica is to do for the intake.
@@ -47,8 +51,18 @@ pub(crate) enum Next {
 impl Intake {
     pub fn new() -> Intake {
         let (bootstrap, kept, storing, last_id, can_spare, can_pipeline) = Default::default();
-        let starts_on_disk = Some(Vec::new());
-        Intake { bootstrap, kept, storing, last_id, can_spare, can_pipeline, starts_on_disk }
+        let (starts_on_disk, shedding, has_shed) = (Some(Vec::new()), None, false);
+        Intake {
+            bootstrap,
+            kept,
+            storing,
+            last_id,
+            can_spare,
+            can_pipeline,
+            starts_on_disk,
+            shedding,
+            has_shed,
+        }
     }
 
     /// None: the node has all its data.
@@ -60,6 +74,7 @@ impl Intake {
     /// Treats the disk as empty.
     pub fn begin(&mut self, routing: &Routing, settings: &Settings, now: Now) {
         self.bootstrap = Some(Bootstrap::new(routing, settings, &self.kept, now));
+        self.has_shed = self.shedding.is_some();
     }
 
     /// The same, without waiting for writes that counted on a lost disk.
@@ -153,9 +168,10 @@ impl Intake {
         }
     }
 
-    /// That progress has come. It does not count if the disk was found to be outdated meanwhile.
+    /// That progress has come. It does not count if the disk has proved outdated or shed meanwhile.
     pub fn resume(&mut self, epoch: u64, saved: Result<Option<Bytes>, String>) {
-        let saved = saved.ok().flatten().filter(|_| self.starts_on_disk.is_some());
+        let saved =
+            saved.ok().flatten().filter(|_| self.starts_on_disk.is_some() && !self.has_shed);
         if let (Some(bootstrap), Some(saved)) = (&mut self.bootstrap, saved) {
             bootstrap.resume(epoch, &saved);
         }
@@ -164,6 +180,18 @@ impl Intake {
     /// The machine was frozen for so long.
     pub fn age(&mut self, frozen_us: i64) {
         self.bootstrap.iter_mut().for_each(|it| it.age(frozen_us));
+    }
+
+    /// A source with a whole disk has this floor. Call it before [`Self::answered`].
+    pub fn heard_floor(&mut self, floor: Ballot, routing: &Routing, out: &mut Vec<Effect>) {
+        let Some(bootstrap) = self.bootstrap.as_mut().filter(|it| it.is_new) else { return };
+        if let Some(shedding) = &mut self.shedding {
+            shedding.floor = shedding.floor.max(floor);
+        } else if !self.has_shed && !bootstrap.has_read() {
+            (self.shedding, self.has_shed) =
+                (Some(Shedding::begin(floor, routing, out).into()), true);
+            bootstrap.start_over();
+        }
     }
 
     /// Handles the answer of a source. Returns the records to store, and the id with which the
@@ -251,9 +279,10 @@ impl Intake {
         if replica.space != Space::Enough && bootstrap.has_news {
             return None;
         }
-        let epoch = settings.topology.epoch;
+        let (epoch, may_read) = (settings.topology.epoch, self.shedding.is_none());
         bootstrap.tend(now, epoch, out);
-        let pages = jobs.allows(now.mono_us).then(|| bootstrap.ask(now, self.can_spare))?;
+        let pages =
+            jobs.allows(now.mono_us).then(|| bootstrap.ask(now, self.can_spare, may_read))?;
         if self.can_spare {
             return (!pages.is_empty()).then_some(Next::Fetch(pages));
         }

@@ -86,7 +86,8 @@ impl Node {
 
     fn go_on_summarizing(&mut self, now: Now, out: &mut Vec<Effect>) {
         // Their removals take no latch.
-        if !self.is_purging() && !self.cleanup.is_removing() {
+        let sheds = self.intake.shedding.as_ref().is_some_and(|it| it.is_removing());
+        if !self.is_purging() && !self.cleanup.is_removing() && !sheds {
             out.extend(self.summary.read_next(now.mono_us, &self.jobs, self.replica.unsaved()));
         }
     }

@@ -1,6 +1,6 @@
 //! Hands each input to the part of the node that it is for.
 
-use crate::bootstrap::PROGRESS;
+use crate::bootstrap::{PROGRESS, SHEDDING};
 use crate::cleanup::CLEANUP;
 use crate::coordinator::{self, HINTS};
 use crate::epochs::{NEXT_EPOCH, REFUSALS};
@@ -88,6 +88,9 @@ impl Node {
         match input {
             Input::Scanned { ticket: CLEANUP, .. } | Input::Saved { ticket: CLEANUP, .. } => {
                 self.cleaned(now, input, out)
+            }
+            Input::Scanned { ticket: SHEDDING, .. } | Input::Saved { ticket: SHEDDING, .. } => {
+                self.go_on_shedding(now, Some(input), out)
             }
             Input::Scanned { ticket: SUMMARY, result } => self.summarized(now, result, out),
             Input::Loaded { ticket: FLOOR, result } => self.floor.loaded(result),

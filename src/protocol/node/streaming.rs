@@ -1,7 +1,7 @@
 //! Moves ranges between replicas, and tells the members when this one has its own.
 
 use crate::bootstrap::{LOST_US, Next, Page};
-use crate::{Effect, Event, Health, Node, Now};
+use crate::{Effect, Event, Health, Input, Node, Now};
 use quorate_api::Message;
 use quorate_strategies::NodeId;
 
@@ -17,6 +17,9 @@ impl Node {
         if self.is_purging() || !self.floor.is_loaded() {
             return;
         }
+        if self.intake.shedding.is_some() {
+            self.go_on_shedding(now, None, out);
+        }
         let parts = (&self.membership, &self.replica, &self.jobs);
         let Some(next) = self.intake.go_on(&self.settings, parts, now, out) else { return };
         let (_, replica, mut ctx) = self.split(now, out);
@@ -31,6 +34,26 @@ impl Node {
         }
     }
 
+    /// `result`: that of its storage operation.
+    pub(super) fn go_on_shedding(
+        &mut self,
+        now: Now,
+        result: Option<Input>,
+        out: &mut Vec<Effect>,
+    ) {
+        let Some(mut shedding) = self.intake.shedding.take() else { return };
+        let (_, replica, mut ctx) = self.split(now, out);
+        match result {
+            Some(Input::Scanned { result, .. }) => shedding.scanned(&mut ctx, result),
+            Some(Input::Saved { result, .. }) => {
+                replica.read_only |= result.is_err();
+                shedding.saved();
+            }
+            _ => shedding.go_on(&mut ctx, |ctx| !replica.changes_what_it_lacks(ctx)),
+        }
+        self.intake.shedding = Some(shedding).filter(|it| !it.is_done());
+    }
+
     /// Handles a message about the data that a node reads from the other owners.
     pub(super) fn streaming(
         &mut self,
@@ -41,8 +64,13 @@ impl Node {
     ) {
         let is_settled = now.mono_us >= self.epochs.settled_us() && !self.is_purging();
         let settled = is_settled.then_some(self.routing.epoch());
-        if let (Message::Fetched { records, .. }, true) = (&mut message, self.floor.is_loaded()) {
-            self.floor.detach(records, out);
+        if let Message::Fetched { records, is_new, .. } = &mut message
+            && self.floor.is_loaded()
+            && let Some(floor) = self.floor.detach(records, out)
+            && !*is_new
+            && !self.keyspaces.locks().is_empty()
+        {
+            self.intake.heard_floor(floor, &self.routing, out);
         }
         match message {
             Message::Fetch { id, epoch, after, only_gained } if settled == Some(epoch) => {

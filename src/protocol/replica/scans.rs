@@ -37,6 +37,11 @@ impl Replica {
         self.latches.keys().any(|place| !storage::is_copy(place) && !is_owned(ctx, place))
     }
 
+    /// The same for a record that it has yet to read from the others.
+    pub fn changes_what_it_lacks(&self, ctx: &StepContext) -> bool {
+        self.changes(|key| ctx.bootstrap.is_some_and(|it| it.lacks(ctx.routing, key)))
+    }
+
     /// The storage keys of the records that are being saved, with their newest hashes.
     pub fn unsaved(&self) -> impl Iterator<Item = (Bytes, u64)> {
         let saved = self.latches.iter().filter(|(key, it)| it.saves > 0 && !storage::is_copy(key));

@@ -89,3 +89,46 @@ fn the_promise_of_a_dead_proposer_is_removed_after_a_scrub() {
     run(&mut world, 90_000 * MS);
     assert!(!world.ids().any(|id| holds(&world, id)));
 }
+
+/// `k` and `k2` are held. `k` is released, and its tombstone is removed. Also returns the records of
+/// n3 from before the release.
+fn with_snapshot() -> (World, Vec<Write>) {
+    use std::ops::Bound::Excluded;
+    let (mut world, (after, until)) = (world(), quorate_protocol::storage::all_records());
+    ["k2", "k"].into_iter().for_each(|key| drop(call(&mut world, 1, put(key, "held"))));
+    run(&mut world, 100 * MS);
+    let records = world.disk(NodeId(3)).unwrap().scan(Excluded(&after), Excluded(&until), 1_000);
+    call(&mut world, 1, request("k", Operation::Delete));
+    run(&mut world, 60_000 * MS);
+    assert!(!world.ids().any(|id| holds(&world, id)));
+    (world, records.unwrap().into_iter().map(|(key, value)| Write::Put { key, value }).collect())
+}
+
+fn restore(world: &mut World, id: u64, snapshot: &[Write]) {
+    world.crash(NodeId(id), Crash::Kill).unwrap();
+    world.start(NodeId(id), StartOptions { empty: true, ..StartOptions::default() }).unwrap();
+    world.disk(NodeId(id)).unwrap().commit(snapshot.to_vec()).unwrap();
+}
+
+#[test]
+fn a_restored_disk_brings_no_released_lock_back_even_if_an_owner_is_late() {
+    let (mut world, snapshot) = with_snapshot();
+    world.crash(NodeId(2), Crash::Process).unwrap();
+    restore(&mut world, 3, &snapshot);
+    run(&mut world, 10_000 * MS);
+    assert!(holds(&world, NodeId(3)), "n2 may have lost its disk, too");
+    world.start(NodeId(2), StartOptions::default()).unwrap();
+    run(&mut world, 10_000 * MS);
+    assert!(!world.ids().any(|id| holds(&world, id)));
+    assert!(world.disk(NodeId(3)).unwrap().get(&world.storage_key(b"k2")).unwrap().is_some());
+    assert!(values(call(&mut world, 3, get("k"))).is_empty());
+    assert_eq!(values(call(&mut world, 3, get("k2"))), ["held"]);
+}
+
+#[test]
+fn restored_disks_keep_their_registers_if_they_are_a_majority() {
+    let (mut world, snapshot) = with_snapshot();
+    (2..=3).for_each(|id| restore(&mut world, id, &snapshot));
+    run(&mut world, 10_000 * MS);
+    assert_eq!(values(call(&mut world, 3, get("k"))), ["held"]);
+}
