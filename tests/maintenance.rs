@@ -1,6 +1,6 @@
 //! Real nodes keep their Merkle summaries, and report their background jobs.
 
-use crate::common::{Cluster, output, until, until_some};
+use crate::common::{Cluster, output, try_request, until, until_some};
 use rustix::process::Signal;
 use std::fs;
 use std::process::Command;
@@ -62,4 +62,27 @@ fn status_shows_a_running_job() {
         text.lines().find(|it| it.contains(" summary ") && !it.ends_with('?')).map(str::to_string)
     });
     assert!(row.starts_with("n1") && row.contains(" % "), "{row}");
+}
+
+#[test]
+fn a_stop_during_a_rebuild_keeps_the_summary() {
+    let mut cluster = Cluster::start(2, "replication: {n: 2}\n  limits: {stream_kib_per_s: 1}");
+    cluster.agreed_id(1);
+    for key in 0..KEYS {
+        let put = cluster.request(1, "PUT", &format!("/v1/kv/{key}"), &[], &[7; 1_000]);
+        assert_eq!(put.status, 200);
+    }
+    cluster.kill(1);
+    fs::remove_dir_all(cluster.data_path(1)).unwrap();
+    cluster.spawn(1);
+    until("it has stored some pages", || {
+        let metrics = try_request(cluster.http(1), "GET", "/metrics", &[], b"").map(|it| it.text());
+        let name = r#"quorate_background_records_total{task="stream_in",what="written"} "#;
+        let written = |line: &str| line.strip_prefix(name)?.parse::<usize>().ok();
+        metrics.is_ok_and(|it| it.lines().find_map(written) >= Some(6))
+    });
+    stop(&mut cluster);
+    cluster.spawn(1);
+    until("it has started again", || cluster.log(1).matches("listening").count() == 3);
+    assert!(!cluster.log(1).contains(REFUSED), "{}", cluster.log(1));
 }

@@ -14,6 +14,8 @@ pub enum Data {
     Whole,
     /// Acknowledged writes may have counted on what it lacks.
     Lost,
+    /// It has read a part of its data from the others, and has lost nothing since.
+    Partial,
     /// The node has never run.
     Unused,
 }
@@ -55,7 +57,7 @@ pub fn node(
     super::summary_file::restore(identity, data, &mut node);
     match data {
         Data::Whole => {}
-        Data::Lost => node.bootstrap(now, &mut effects),
+        Data::Lost | Data::Partial => node.bootstrap(now, &mut effects),
         Data::Unused => node.bootstrap_at_once(now, &mut effects),
     }
     Ok((node, effects))

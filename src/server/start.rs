@@ -302,7 +302,12 @@ fn search(driver: &mut Driver, node: &Arc<NodeHandle>) {
 
 /// Finds out what the engine holds, and saves the next checkpoint.
 fn check_data(storage: &Storage, identity: &Identity, is_new: bool) -> Result<Data, ServeError> {
-    let data = if checkpoint::is_whole(storage, identity)? { Data::Whole } else { Data::Lost };
+    let data = match checkpoint::is_whole(storage, identity)? {
+        true => Data::Whole,
+        // Whatever loses records also removes this progress.
+        false if storage.engine().get(&crate::STREAMED)?.is_some() => Data::Partial,
+        false => Data::Lost,
+    };
     checkpoint::advance(storage, identity);
     Ok(if is_new && identity.is_first { Data::Unused } else { data })
 }

@@ -30,11 +30,12 @@ pub fn restore(identity: &Identity, data: Data, node: &mut Node) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return,
         read => read.unwrap_or_default(),
     };
-    let expected = identity.last_stop.filter(|_| data == Data::Whole);
+    let expected = identity.last_stop.filter(|_| matches!(data, Data::Whole | Data::Partial));
     let summary = expected.and_then(|(actor, at)| saved.strip_prefix(&stamp(actor, at)[..]));
     if !summary.is_some_and(|it| node.import_summary(it)) {
         tracing::warn!(
-            "the saved Merkle summary is damaged, stale or of another folder; rebuilding it"
+            "the saved Merkle summary is damaged, stale, of another folder or of other `repair` \
+             settings; rebuilding it"
         );
     }
     // The next start would refuse it anyway.
