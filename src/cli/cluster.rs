@@ -195,7 +195,9 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
         }
     };
     let found = access.as_operator(async |client: &Client| {
-        access.within(rounds(client)).await.unwrap_or_else(|late| Ok(Err(late)))
+        // This program orders each round, so the cluster does not finish a repair by itself.
+        let late = || "timed out before all replicas were found to agree; run it again".to_string();
+        access.within(rounds(client)).await.unwrap_or_else(|_| Ok(Err(late())))
     })?;
     match found {
         Ok(Ok(differences)) => {
