@@ -1,7 +1,7 @@
 //! The metrics that a running node exports, and those that experiments record.
 
 use super::{publish, sentence, table};
-use crate::common::Cluster;
+use crate::common::{Cluster, until_some};
 use std::collections::BTreeSet;
 
 /// One metric family of the OpenMetrics text, starting after `# HELP `.
@@ -24,7 +24,10 @@ fn row(family: &str) -> [String; 4] {
 )]
 fn node_metrics_are_current() {
     let cluster = Cluster::start(1, "replication: {n: 1}");
-    let text = cluster.request(1, "GET", "/metrics", &[], b"").text();
+    let text = until_some("it has looked for hints", || {
+        let text = cluster.request(1, "GET", "/metrics", &[], b"").text();
+        (!text.contains("quorate_behind_seconds{")).then_some(text)
+    });
     let rows: BTreeSet<_> = text.split("# HELP ").skip(1).map(row).collect();
     let intro = "Served at `GET /metrics`. Counters start at 0 when the node starts. Series by \
                  `peer` or `level` appear once they have data. See [Monitoring](../monitoring.md).";
