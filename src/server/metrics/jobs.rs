@@ -17,7 +17,8 @@ pub(super) fn register(registry: &mut Registry, report: &Report) {
     };
     let about = "Records that background jobs have scanned, sent, and stored or removed";
     registry.register("background_records", about, counters(|it| it.records));
-    registry.register("background_bytes", "The bytes of those records", counters(|it| it.bytes));
+    let about = "Bytes that background jobs have scanned, sent, and stored or removed";
+    registry.register("background_bytes", about, counters(|it| it.bytes));
     let done = Job::ALL.iter().map(|job| {
         let running = report.jobs.iter().find(|it| it.job == job.name());
         (job.name(), running.map_or(1.0, |it| it.done))
