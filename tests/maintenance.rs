@@ -1,6 +1,7 @@
 //! Real nodes keep their Merkle summaries, and report their background jobs.
 
-use crate::common::{Cluster, output, try_request, until, until_some};
+use crate::common::http::try_request;
+use crate::common::{Cluster, output, until, until_some};
 use rustix::process::Signal;
 use std::fs;
 use std::process::Command;

@@ -90,7 +90,7 @@ fn the_promise_of_a_dead_proposer_is_removed_after_a_scrub() {
     assert!(!world.ids().any(|id| holds(&world, id)));
 }
 
-/// `k` and `k2` are held. `k` is released, and its tombstone is removed. Also returns the records of
+/// `k` and `k2` are held. `k` is released, and its tombstone removed. Also returns the records of
 /// n3 from before the release.
 fn with_snapshot() -> (World, Vec<Write>) {
     use std::ops::Bound::Excluded;
