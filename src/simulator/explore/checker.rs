@@ -466,6 +466,9 @@ impl Checker {
         if self.config.cluster.replication.sloppy {
             owners.extend(world.ids());
         }
+        // A context of a dropped keyspace may be read as any time, like that of a wrong clock.
+        let was_purged = self.keyspaces.purges.iter().any(|it| it.0.covers(&sent.request.key));
+        let skewed = self.skewed || was_purged && history.has_foreign_context();
         let claims = &self.claims;
         let meets = |earlier, since_us, later| {
             levels::meet(world, (claims, data_loss, &owners[..]), (earlier, since_us), later)
@@ -478,7 +481,7 @@ impl Checker {
             replicas,
             n,
             sequence: self.sent_at.get(&sent.tag).copied().unwrap_or(u64::MAX),
-            skewed: self.skewed,
+            skewed,
             sloppy: self.config.cluster.replication.sloppy,
             clocks_right_us: self.faulty.until_us(Part::Clocks).unwrap_or(0),
             drift_us: u64::from(self.config.cluster.timing.max_clock_drift_ms) * 1_000,

@@ -168,6 +168,12 @@ impl History {
         self.shown.entry(token.clone()).or_default().extend(places);
     }
 
+    /// Whether a write has brought a context that no reply in this history has given out.
+    pub fn has_foreign_context(&self) -> bool {
+        let mut contexts = self.writes.iter().filter_map(|it| it.context.as_ref());
+        contexts.any(|it| !it.is_empty() && !self.shown.contains_key(it))
+    }
+
     /// Whether all owners may have removed what they had of a version: the key was deleted or has
     /// expired, a grace ago. `may_win`: whether an earlier write may have replaced it all the same.
     pub fn may_be_collected(
