@@ -9,6 +9,8 @@ const SRUN: &str = "srun --nodes=1 --ntasks=1 --cpu-bind=none --mpi=none --nodel
 const KUBECTL: &str = "kubectl exec -i {host} --";
 /// Selects the pods of `deploy/agents.yaml`.
 const PODS: &str = "--selector=app.kubernetes.io/name=quorate-agent";
+const RUNNING: &str = "--field-selector=status.phase=Running";
+const NAMES: &str = "-o=jsonpath={.items[*].metadata.name}";
 
 pub enum Launcher {
     Slurm,
@@ -59,7 +61,7 @@ impl Launcher {
                 output("scontrol", &["show", "hostnames", &allocation().ok_or(outside)?])?
             }
             Launcher::Kubernetes if given.is_empty() => {
-                output("kubectl", &["get", "pods", PODS, "-o=jsonpath={.items[*].metadata.name}"])?
+                output("kubectl", &["get", "pods", PODS, RUNNING, NAMES])?
             }
             _ => given.to_vec(),
         };
