@@ -7,7 +7,7 @@
 # Expected: the same order as with 30 MB. Leveled compaction keeps the fewest old versions, and
 # size-tiered compaction writes least.
 #
-# Duration: up to 90 minutes. A trial needs up to 12 GB of disk.
+# Duration: 45 minutes or more. A trial needs up to 12 GB of disk.
 name: compaction_large
 question: With 3 GB, which compaction strategy writes least at equal space amplification?
 answer: {tradeoff: [space_amplification, write_amplification]}
@@ -27,7 +27,7 @@ load: {mode: closed, outstanding: 16}
 # `measure_s` is only a time limit here.
 phases: {settle_s: 1, warm_up_s: 0, measure_s: 900}
 measure: [storage]
-repeats: 2
+repeats: 3
 retry_disturbed: 0
 matrix:
   operations: [1200000]
