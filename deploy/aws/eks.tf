@@ -32,29 +32,58 @@ resource "aws_vpc_security_group_ingress_rule" "api" {
   to_port           = 443
 }
 
+# A new version of a template replaces a group's machines one by one, and respects disruption
+# budgets. A change of the group's own `instance_types` would destroy them all at once.
+resource "aws_launch_template" "this" {
+  for_each      = { general = var.general_instance_type, store = var.store_instance_type }
+  name_prefix   = "${var.name}-${each.key}-"
+  instance_type = each.value
+
+  # The hop limit is that of the template which EKS would create.
+  metadata_options {
+    http_endpoint               = "enabled"
+    http_tokens                 = "required"
+    http_put_response_hop_limit = 2
+  }
+}
+
 resource "aws_eks_node_group" "general" {
-  cluster_name    = aws_eks_cluster.this.name
-  node_group_name = "general"
-  node_role_arn   = aws_iam_role.this["node"].arn
-  subnet_ids      = values(aws_subnet.private)[*].id
-  instance_types  = [var.general_instance_type]
+  cluster_name           = aws_eks_cluster.this.name
+  version                = aws_eks_cluster.this.version
+  node_group_name_prefix = "general-"
+  node_role_arn          = aws_iam_role.this["node"].arn
+  subnet_ids             = values(aws_subnet.private)[*].id
+
+  launch_template {
+    id      = aws_launch_template.this["general"].id
+    version = aws_launch_template.this["general"].latest_version
+  }
 
   scaling_config {
     min_size     = 2
     desired_size = 2
     max_size     = 3
   }
+
+  lifecycle {
+    create_before_destroy = true
+  }
 }
 
 # One group per zone: a replacement instance must start where its EBS volume is.
 resource "aws_eks_node_group" "store" {
-  for_each        = local.zones
-  cluster_name    = aws_eks_cluster.this.name
-  node_group_name = "store-${each.key}"
-  node_role_arn   = aws_iam_role.this["node"].arn
-  subnet_ids      = [aws_subnet.private[each.key].id]
-  instance_types  = [var.store_instance_type]
-  labels          = { dedicated = "quorate" }
+  for_each               = local.zones
+  cluster_name           = aws_eks_cluster.this.name
+  version                = aws_eks_cluster.this.version
+  node_group_name_prefix = "store-${each.key}-"
+  node_role_arn          = aws_iam_role.this["node"].arn
+  subnet_ids             = [aws_subnet.private[each.key].id]
+  labels                 = { dedicated = "quorate" }
+
+  launch_template {
+    id      = aws_launch_template.this["store"].id
+    version = aws_launch_template.this["store"].latest_version
+  }
 
   taint {
     key    = "dedicated"
@@ -66,6 +95,11 @@ resource "aws_eks_node_group" "store" {
     min_size     = var.store_nodes_per_zone
     desired_size = var.store_nodes_per_zone
     max_size     = var.store_nodes_per_zone + 1
+  }
+
+  # If a group must be replaced after all, its pods have somewhere to go.
+  lifecycle {
+    create_before_destroy = true
   }
 }
 

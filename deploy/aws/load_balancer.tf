@@ -61,7 +61,7 @@ resource "aws_lb_target_group" "this" {
   health_check {
     protocol            = "HTTPS"
     port                = local.node_ports.http
-    path                = "/health/ready"
+    path                = "/health/serving"
     interval            = 10
     timeout             = 5
     healthy_threshold   = 2

@@ -33,19 +33,19 @@ variable "vpc_cidr" {
 }
 
 variable "kubernetes_version" {
-  description = "EKS version. The default is the latest at creation."
+  description = "EKS version, also of the machines. The default is the latest at creation."
   type        = string
   default     = null
 }
 
 variable "general_instance_type" {
-  description = "Instance type for add-ons and applications."
+  description = "x86 instance type for add-ons and applications."
   type        = string
   default     = "t3.medium"
 }
 
 variable "store_instance_type" {
-  description = "Instance type for quorate. For benchmarks, choose one without CPU credits."
+  description = "x86 instance type for quorate. For benchmarks, choose one without CPU credits."
   type        = string
   default     = "t3.large"
 }

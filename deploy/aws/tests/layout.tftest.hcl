@@ -12,6 +12,9 @@ mock_provider "aws" {
   mock_resource "aws_lb_target_group" {
     defaults = { arn = "arn:aws:elasticloadbalancing:us-east-1:123456789012:targetgroup/mock/1" }
   }
+  mock_resource "aws_launch_template" {
+    defaults = { id = "lt-0123456789abcdef0", latest_version = 7 }
+  }
   mock_resource "aws_eks_node_group" {
     defaults = { resources = [{ autoscaling_groups = [{ name = "mock" }], remote_access_security_group_id = "" }] }
   }
@@ -54,6 +57,39 @@ run "public_only_for_the_listed_clients" {
   assert {
     condition     = !aws_lb.this.internal && toset(values(aws_vpc_security_group_ingress_rule.clients)[*].cidr_ipv4) == toset(["203.0.113.0/24"])
     error_message = "Exactly the listed clients must reach the load balancer."
+  }
+}
+
+run "machines_follow_the_template_and_the_control_plane" {
+  command = plan
+
+  variables {
+    store_instance_type = "m7i.large"
+    kubernetes_version  = "1.34"
+  }
+
+  assert {
+    condition     = aws_launch_template.this["store"].instance_type == "m7i.large"
+    error_message = "The instance type must be in the launch template."
+  }
+  assert {
+    condition = alltrue([
+      for group in concat([aws_eks_node_group.general], values(aws_eks_node_group.store)) :
+      group.version == "1.34" && group.launch_template[0].version == "7"
+    ])
+    error_message = "Every group must follow the Kubernetes version and the latest template."
+  }
+  assert {
+    condition = alltrue([
+      for group in aws_eks_node_group.store : !contains(group.instance_types, "m7i.large")
+    ])
+    error_message = "An instance type in a group would replace it when it changes."
+  }
+  assert {
+    condition = alltrue([
+      for group in aws_lb_target_group.this : group.health_check[0].path == "/health/serving"
+    ])
+    error_message = "The load balancer must route by a node's own state."
   }
 }
 
