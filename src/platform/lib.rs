@@ -93,6 +93,17 @@ mod tests {
     }
 
     #[test]
+    #[cfg(all(target_os = "linux", not(feature = "portable")))]
+    fn a_file_in_memory_is_read_without_another_thread() {
+        use std::io::Write;
+        let mut file = tempfile::tempfile_in("/dev/shm").unwrap();
+        file.write_all(b"abc").unwrap();
+        let mut buffer = [0; 2];
+        assert!(!refuses_cached_reads(&file) && read_cached(&file, &mut buffer, 1));
+        assert_eq!(&buffer, b"bc");
+    }
+
+    #[test]
     fn usage_is_measured_or_absent_but_never_zero() {
         let expected = MEASURES_USAGE.then_some(true);
         let usage = process_usage(std::process::id(), false);

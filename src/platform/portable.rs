@@ -24,6 +24,11 @@ pub fn read_cached(_file: &File, _buffer: &mut [u8], _offset: u64) -> bool {
     false
 }
 
+/// No file system would do better here.
+pub fn refuses_cached_reads(_file: &File) -> bool {
+    false
+}
+
 /// Ephemeral ports begin at 10,000 on FreeBSD, and at 49,152 on macOS.
 pub(crate) fn candidate_ports() -> impl Iterator<Item = u16> {
     let first = 7_500 + RandomState::new().hash_one(()) as u16 % 2_250;

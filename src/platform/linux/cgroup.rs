@@ -23,8 +23,9 @@ pub fn folders(controller: &str) -> Vec<PathBuf> {
 
 /// The lowest limit, in bytes.
 pub fn memory_limit(folders: &[PathBuf]) -> Option<u64> {
-    let files =
-        folders.iter().flat_map(|it| [it.join("memory.max"), it.join("memory.limit_in_bytes")]);
+    // Above `memory.high` the kernel does not kill a process, but slows it to a crawl.
+    let names = ["memory.max", "memory.high", "memory.limit_in_bytes"];
+    let files = folders.iter().flat_map(|it| names.map(|name| it.join(name)));
     files.filter_map(|file| fs::read_to_string(file).ok()?.trim().parse().ok()).min()
 }
 
@@ -48,6 +49,7 @@ mod tests {
     fn the_limits_of_ancestors_apply_in_both_versions() {
         for (file, unlimited, stat) in [
             ("memory.max", "max\n", "nr_throttled 3\nthrottled_usec 1500000\n"),
+            ("memory.high", "max\n", "throttled_usec 1500000\n"),
             ("memory.limit_in_bytes", "9223372036854771712\n", "throttled_time 1500000000\n"),
         ] {
             let parent = tempfile::tempdir().unwrap();

@@ -9,8 +9,8 @@ pub use clock::*;
 pub use machine::*;
 pub use process::*;
 
-use rustix::fs::{Advice, FallocateFlags, fadvise, fallocate};
-use rustix::io::{ReadWriteFlags, preadv2};
+use rustix::fs::{Advice, FallocateFlags, FsWord, fadvise, fallocate, fstatfs};
+use rustix::io::{Errno, ReadWriteFlags, pread, preadv2};
 use socket2::{Domain, Socket, Type};
 use std::fs::File;
 use std::io;
@@ -34,8 +34,23 @@ pub fn read_ahead(file: &File, offset: u64, bytes: u64) {
 /// Fills the buffer from the page cache. False if a page is missing, or if the file system cannot
 /// read without waiting.
 pub fn read_cached(file: &File, buffer: &mut [u8], offset: u64) -> bool {
-    let bytes = buffer.len();
-    preadv2(file, &mut [io::IoSliceMut::new(buffer)], offset, ReadWriteFlags::NOWAIT) == Ok(bytes)
+    try_read(file, buffer, offset) == Ok(buffer.len())
+}
+
+/// Whether [`read_cached`] always fails for a file, as on overlayfs. The file must not be empty.
+pub fn refuses_cached_reads(file: &File) -> bool {
+    try_read(file, &mut [0], 0) == Err(Errno::OPNOTSUPP)
+}
+
+fn try_read(file: &File, buffer: &mut [u8], offset: u64) -> Result<usize, Errno> {
+    const TMPFS_MAGIC: FsWord = 0x0102_1994;
+    match preadv2(file, &mut [io::IoSliceMut::new(buffer)], offset, ReadWriteFlags::NOWAIT) {
+        // It has no disk to wait for.
+        Err(Errno::OPNOTSUPP) if fstatfs(file)?.f_type == TMPFS_MAGIC => {
+            pread(file, buffer, offset)
+        }
+        result => result,
+    }
 }
 
 /// Limits by how much the kernel may extend the calling thread's sleeps. The default is 50 µs.
