@@ -96,8 +96,11 @@ async fn grpc_health_follows_readiness() {
     let mut changes = health.watch(of("")).await.unwrap().into_inner();
     let mut next = async || changes.message().await.unwrap().map(|it| it.status());
     assert_eq!(next().await, Some(ServingStatus::NotServing));
+    let mut serving = async || health.check(of("serving")).await.unwrap().into_inner().status();
+    assert_eq!(serving().await, ServingStatus::NotServing);
     cluster.spawn(2);
     assert_eq!(next().await, Some(ServingStatus::Serving));
+    assert_eq!(serving().await, ServingStatus::Serving);
     cluster.signal(1, rustix::process::Signal::TERM);
     assert_eq!([next().await, next().await], [Some(ServingStatus::NotServing), None]);
 }

@@ -229,6 +229,7 @@ fn errors_tell_an_unknown_outcome_from_a_refusal() {
     until("n2 is back", || client.ask("SET k v") == "+OK");
     cluster.signal(2, Signal::TERM);
     until("a write is refused", || client.ask("SET k v").starts_with("-TRYAGAIN too few"));
+    assert!(client.ask("GET k").ends_with("; no answer from n2 (down)"));
     client.expect("GET k => -TRYAGAIN…; QUORATE.LEVEL one => +OK; SET k w => +OK; GET k => w");
     cluster.signal(1, Signal::TERM);
     assert_eq!(client.reply(), "closed");
@@ -248,7 +249,8 @@ fn a_client_that_does_not_read_waits_and_loses_nothing() {
     assert_eq!([slow.reply(), slow.reply()], ["+OK", "closed"]);
 
     other.expect(&format!("MGET{} => -TRYAGAIN overloaded…", " k".repeat(2_000)));
-    let mut hoarders = [ports[0]; 12].map(Client::new);
+    // Each may hold a MiB before its reads are refused.
+    let mut hoarders = [ports[0]; 48].map(Client::new);
     hoarders.iter_mut().for_each(|it| it.send(&"GET k\r\n".repeat(2_000)));
     until("one is closed", || cluster.log(1).contains("Redis clients hold too much memory"));
     other.expect("GET last => v");

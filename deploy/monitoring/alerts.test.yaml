@@ -132,3 +132,40 @@ tests:
           - exp_labels: {job: quorate, instance: bad, severity: critical}
             exp_annotations:
               summary: The node drops messages because a peer's clock is ahead of its own.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_certificate_expiry_timestamp_seconds{job="quorate", instance="good", of="node"}', values: '2000000x90'}
+      - {series: 'quorate_certificate_expiry_timestamp_seconds{job="quorate", instance="bad", of="node"}', values: '1700000x90'}
+    alert_rule_test:
+      - alertname: QuorateCertificateExpiring
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: bad, of: node, severity: warning}
+            exp_annotations:
+              summary: The certificate of the node or of its CA expires within 21 days.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_credentials_reload_failed{job="quorate", instance="good"}', values: '0x30'}
+      - {series: 'quorate_credentials_reload_failed{job="quorate", instance="bad"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: QuorateCredentialsInvalid
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: bad, severity: critical}
+            exp_annotations:
+              summary: Changed certificates or users are invalid, so the previous ones still apply.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_disk_duration_seconds_bucket{job="quorate", instance="good", of="commit", le="0.065536"}', values: '0+95x30'}
+      - {series: 'quorate_disk_duration_seconds_bucket{job="quorate", instance="bad", of="commit", le="0.065536"}', values: '0+50x30'}
+      - {series: 'quorate_disk_duration_seconds_bucket{job="quorate", instance="good", of="commit", le="0.262144"}', values: '0+100x30'}
+      - {series: 'quorate_disk_duration_seconds_bucket{job="quorate", instance="bad", of="commit", le="0.262144"}', values: '0+100x30'}
+      - {series: 'quorate_disk_duration_seconds_bucket{job="quorate", instance="good", of="commit", le="+Inf"}', values: '0+100x30'}
+      - {series: 'quorate_disk_duration_seconds_bucket{job="quorate", instance="bad", of="commit", le="+Inf"}', values: '0+100x30'}
+    alert_rule_test:
+      - alertname: QuorateSlowDisk
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: bad, severity: warning}
+            exp_annotations:
+              summary: A tenth of the commits take more than 100 ms.

@@ -66,3 +66,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The node drops messages because a peer's clock is ahead of its own.
+      - alert: QuorateCertificateExpiring
+        expr: quorate_certificate_expiry_timestamp_seconds - time() < 21 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of the node or of its CA expires within 21 days.
+      - alert: QuorateCredentialsInvalid
+        expr: quorate_credentials_reload_failed == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Changed certificates or users are invalid, so the previous ones still apply.
+      - alert: QuorateSlowDisk
+        expr: histogram_quantile(0.9, sum by (job, instance, le) (rate(quorate_disk_duration_seconds_bucket{of="commit"}[5m]))) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A tenth of the commits take more than 100 ms.

@@ -14,6 +14,7 @@ use crate::jobs::Progress;
 use crate::keyspace::{Creation, Dropping, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Purge};
 use crate::order::Order;
 use crate::recovery::{RECOVERY, Recovery};
+use crate::trace::{Trace, Tracing};
 use quorate_strategies::{Choice, Conflict, NodeId, Partitioning};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Value, json};
@@ -86,6 +87,9 @@ pub struct Hello {
     /// without [`Order::feature`] only answers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Box<Order>>,
+    /// The traces that a client wants. A release before 0.3.0 sends none.
+    #[serde(default, skip_serializing_if = "Tracing::is_off")]
+    pub tracing: Tracing,
 }
 
 /// What a node says about itself.
@@ -119,6 +123,12 @@ pub struct NodeInfo {
     /// The prefixes for which the caller has the role `admin`. None: it needs no role.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub admin_prefixes: Option<Vec<String>>,
+    /// Its latest slow requests, oldest first. Only with [`Tracing::All`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub slow_requests: Vec<Trace>,
+    /// Why load balancers are told to avoid it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub why_not_serving: Option<String>,
 }
 
 impl NodeInfo {
@@ -134,6 +144,8 @@ impl NodeInfo {
             is_fenced: false,
             jobs: Vec::new(),
             admin_prefixes: None,
+            slow_requests: Vec::new(),
+            why_not_serving: None,
         }
     }
 }
@@ -172,6 +184,7 @@ impl Hello {
             founding_factor: None,
             node: None,
             order: None,
+            tracing: Tracing::Off,
         }
     }
 
@@ -188,6 +201,7 @@ impl Hello {
             founding_factor: None,
             node: None,
             order: None,
+            tracing: Tracing::Off,
         }
     }
 

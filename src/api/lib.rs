@@ -40,6 +40,7 @@ pub mod room;
 pub mod scan;
 pub mod spread;
 pub mod token;
+pub mod trace;
 pub mod ttl;
 
 use bytes::Bytes;

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use quorate_api::Level;
 use quorate_api::token;
 use quorate_api::{Failure, Outcome};
-use quorate_client::{CallOptions, Client, ClientError, Locality, Options, Route};
+use quorate_client::{CallOptions, Client, ClientError, Locality, Options, Route, Tracing};
 use quorate_strategies::NodeId;
 use serde_json::json;
 use std::net::{SocketAddr, ToSocketAddrs};
@@ -60,6 +60,9 @@ pub(super) struct KeyArgs {
     /// Coordinator for this request [default: a replica of the key]
     #[arg(long, value_name = "ID", value_parser = node_id, required_if_eq("level", "own"))]
     pub node: Option<NodeId>,
+    /// Show on standard error which replicas were asked, and when each answered
+    #[arg(long)]
+    pub trace: bool,
     #[command(flatten)]
     pub access: ClusterArgs,
 }
@@ -114,7 +117,16 @@ impl ClusterArgs {
 
     pub fn with_options<T>(
         &self,
+        options: Options,
+        ask: impl AsyncFnOnce(&Client) -> T,
+    ) -> anyhow::Result<T> {
+        self.with_tracing(options, Tracing::Off, ask)
+    }
+
+    pub fn with_tracing<T>(
+        &self,
         mut options: Options,
+        tracing: Tracing,
         ask: impl AsyncFnOnce(&Client) -> T,
     ) -> anyhow::Result<T> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
@@ -125,7 +137,7 @@ impl ClusterArgs {
         anyhow::ensure!(!seeds.is_empty(), "`--cluster`: found no address for {names}");
         let connector = self.credentials.connector()?.single_address(self.single_address);
         let answer = runtime.block_on(async {
-            let client = Client::connect_with(&seeds, options, connector).await;
+            let client = Client::connect_with(&seeds, options, connector.tracing(tracing)).await;
             let client = client.map_err(|error| match error {
                 ClientError::NoSeed { .. } if seeds.len() < self.cluster.len() => {
                     anyhow::anyhow!("{error}; found no address for the rest of {names}")
@@ -153,7 +165,31 @@ impl ClusterArgs {
     }
 }
 
+/// Why a request has failed.
+pub(super) struct Failed {
+    failure: Failure,
+    /// Names the replicas that have not answered its last attempt.
+    silence: Option<String>,
+}
+
 impl KeyArgs {
+    /// Connects, makes one call, and shows its traces if the user has asked for them.
+    pub fn call<T>(
+        &self,
+        call: impl AsyncFnOnce(&Client) -> Result<T, Failure>,
+    ) -> anyhow::Result<Result<T, Failed>> {
+        let tracing = if self.trace { Tracing::All } else { Tracing::Failures };
+        let traced = async |client: &Client| (call(client).await, client.take_traces());
+        let (result, traces) = self.access.with_tracing(Options::default(), tracing, traced)?;
+        if self.trace {
+            super::traces::show(&traces, self.access.json);
+        }
+        Ok(result.map_err(|failure| {
+            let last = traces.last().filter(|_| failure.lacks_answers());
+            Failed { failure, silence: last.and_then(|it| it.silence()) }
+        }))
+    }
+
     pub fn key(&self) -> Bytes {
         Bytes::from(self.key.clone())
     }
@@ -172,7 +208,7 @@ impl KeyArgs {
 /// Prints the token of a write, or its failure.
 pub(super) fn finish_write(
     access: &ClusterArgs,
-    written: Result<Bytes, Failure>,
+    written: Result<Bytes, Failed>,
 ) -> anyhow::Result<ExitCode> {
     let context = match written {
         Ok(context) => token::encode(&context),
@@ -185,7 +221,7 @@ pub(super) fn finish_write(
 /// Reports a failure, and whether the store may have changed.
 pub(super) fn failed(
     access: &ClusterArgs,
-    failure: &Failure,
+    Failed { failure, silence }: &Failed,
     write: bool,
 ) -> anyhow::Result<ExitCode> {
     let (word, meaning) = match (failure.outcome(), write) {
@@ -195,10 +231,11 @@ pub(super) fn failed(
             ("unknown", "the outcome is unknown: the write may have been done or may still appear")
         }
     };
+    let error = silence.as_ref().map_or(failure.to_string(), |it| format!("{failure}; {it}"));
     if access.json {
-        print_json(&json!({ "error": failure.to_string(), "outcome": word }))?;
+        print_json(&json!({ "error": error, "outcome": word }))?;
     }
-    say(format!("quorate: {failure}; {meaning}"));
+    say(format!("quorate: {error}; {meaning}"));
     if let (Some(name), false, Failure::Disconnected { .. }) =
         (&access.local_dc, access.failover, failure)
     {

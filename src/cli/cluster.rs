@@ -41,6 +41,7 @@ enum Command {
     Settings(super::settings::Args),
     Status(status::Args),
     Wait(super::wait::Args),
+    CanStop(super::can_stop::Args),
 }
 
 /// Cancel the change of the members or the replication factor that is in progress
@@ -101,6 +102,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Command::Compact(args) => super::compact::run(args),
         Command::Status(args) => status::run(args),
         Command::Wait(args) => super::wait::run(args),
+        Command::CanStop(args) => super::can_stop::run(args),
         Command::Leave(leave) => run_leave(leave),
         Command::Cancel(Cancel { access }) => cancel(&access),
         Command::Repair(Repair { access }) => repair(&access),

@@ -21,6 +21,6 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     );
     let options = key.options(context.context);
     let delete = async |client: &Client| client.delete(key.key(), &options).await;
-    let written = key.access.with_client(delete)?;
+    let written = key.call(delete)?;
     finish_write(&key.access, written)
 }

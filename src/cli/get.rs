@@ -23,7 +23,7 @@ pub struct Args {
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { key, newest } = args;
     let options = key.options(None);
-    let asked = key.access.with_client(async |client| match newest {
+    let asked = key.call(async |client| match newest {
         true => client.get_newest(key.key(), &options).await,
         false => client.get(key.key(), &options).await,
     })?;

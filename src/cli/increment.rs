@@ -24,7 +24,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { key, by } = args;
     let options = key.options(None);
     let increment = async |client: &Client| client.increment(key.key(), by, &options).await;
-    let written = key.access.with_client(increment)?;
+    let written = key.call(increment)?;
     if written.as_ref().is_ok_and(|token| token.is_empty()) && !key.access.json {
         say("done; the token is empty, since earlier increments were not seen: `get` has one");
     }

@@ -28,6 +28,7 @@
 
 mod access;
 mod agent;
+mod can_stop;
 mod certs;
 mod check;
 mod check_sets;
@@ -72,6 +73,7 @@ mod status;
 mod sweep;
 mod text;
 mod tied;
+mod traces;
 mod users;
 mod wait;
 mod ycsb;
@@ -112,6 +114,7 @@ enum Command {
     Serve(serve::Args),
     Dev(dev::Args),
     Status(status::Args),
+    Slow(traces::Args),
     Cluster(cluster::Args),
     Certs(certs::Args),
     Users(users::Args),
@@ -151,6 +154,7 @@ impl Cli {
             Command::Set(args) => set::run(args),
             Command::Keyspace(args) => keyspace::run(args),
             Command::Status(args) => status::run(args),
+            Command::Slow(args) => traces::run(args),
             Command::Cluster(args) => cluster::run(args),
             Command::Certs(args) => certs::run(args),
             Command::Users(args) => users::run(args),

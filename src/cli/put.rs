@@ -51,7 +51,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let access = &args.key.access;
     let put =
         async |client: &quorate_client::Client| client.put(args.key.key(), new, &options).await;
-    let written = access.with_client(put)?;
+    let written = args.key.call(put)?;
     finish_write(access, written)
 }
 

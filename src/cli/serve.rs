@@ -18,7 +18,8 @@ use tokio::signal::unix::{SignalKind, signal};
 ///
 /// Flags override variables, which override the file. --config is QUORATE_CONFIG, --listen-grpc is
 /// QUORATE_LISTEN_GRPC, and so on; `--set cluster.timing.hedge_ms=20` is
-/// QUORATE_CLUSTER__TIMING__HEDGE_MS=20. SIGHUP reloads certificates, tokens and the log filter.
+/// QUORATE_CLUSTER__TIMING__HEDGE_MS=20. Changed certificates and users are reloaded within
+/// seconds. SIGHUP reloads them at once, and the log filter too.
 #[derive(clap::Args, Debug)]
 pub struct Args {
     /// Validate the settings and exit, without opening ports or the data folder
@@ -95,7 +96,9 @@ fn default_redis(config: &NodeSetup) -> Option<Address> {
 fn check(config: &NodeSetup) -> anyhow::Result<ExitCode> {
     log::filter(config.cluster.log.as_deref())?;
     quorate_server::check(config)?;
-    Security::load(config)?;
+    for warning in Security::load(config)?.warnings() {
+        super::say(format!("warning: {} {warning}", config.id));
+    }
     for it in config.warnings() {
         super::say(format!("warning: `{}` is {}; recommended: {}", it.field, it.found, it.allowed));
     }

@@ -49,12 +49,12 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     let options = key.options(context);
     let write = async |client: &Client| client.change_set(key.key(), change, &options).await;
-    finish_write(&key.access, key.access.with_client(write)?)
+    finish_write(&key.access, key.call(write)?)
 }
 
 fn read(key: &KeyArgs) -> anyhow::Result<ExitCode> {
     let read = async |client: &Client| client.get_set(key.key(), &key.options(None)).await;
-    let (elements, context) = match key.access.with_client(read)? {
+    let (elements, context) = match key.call(read)? {
         Ok((elements, context)) => (elements, token::encode(&context)),
         Err(failure) => return failed(&key.access, &failure, false),
     };

@@ -7,7 +7,7 @@ use quorate_api::cluster::{CLUSTER_STATE, FEATURES, Features, InactiveFeature};
 use quorate_api::jobs::Progress;
 use quorate_client::{Client, ClientError, Descriptions, Options};
 use quorate_strategies::NodeId;
-use quorate_wire::{MemberStatus, StatusReply};
+use quorate_wire::{HotKey, MemberStatus, StatusReply};
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
@@ -20,6 +20,9 @@ pub struct Args {
     #[command(flatten)]
     access: ClusterArgs,
 }
+
+/// So many hot keys are listed.
+const HOT_KEYS: usize = 5;
 
 type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
@@ -191,7 +194,7 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
         plain(&view.engine),
         if activation.is_seeking { "none yet" } else { &cluster_id },
         list(&activation.active),
-        hot_keys(view),
+        hot_keys(answers),
     )
 }
 
@@ -210,14 +213,31 @@ fn jobs(all: &[(NodeId, Progress)]) -> Option<String> {
     (!all.is_empty()).then(|| format!("\n{table}"))
 }
 
-/// What the clients of the asked node want most. Empty where no key stands out.
-fn hot_keys(view: &StatusReply) -> String {
-    let hot = view.hot_keys.iter().map(|hot| {
-        let key = String::from_utf8_lossy(&hot.key);
-        format!("{} ({:.0} % of the requests)", key.escape_debug(), 100.0 * hot.share)
+/// What the clients of each node want most, the largest shares first.
+fn all_hot_keys(answers: &Answers) -> Vec<(NodeId, &HotKey)> {
+    let statuses = answers.iter().filter_map(|(id, answer)| Some((*id, answer.as_ref().ok()?)));
+    let mut all =
+        Vec::from_iter(statuses.flat_map(|(id, it)| it.hot_keys.iter().map(move |it| (id, it))));
+    all.sort_by(|a, b| b.1.share.total_cmp(&a.1.share));
+    all
+}
+
+/// Empty where no key stands out.
+fn hot_keys(answers: &Answers) -> String {
+    let all = all_hot_keys(answers);
+    let firsts = all
+        .iter()
+        .enumerate()
+        .filter(|(at, it)| all[..*at].iter().all(|other| other.1.key != it.1.key));
+    let lines = firsts.take(HOT_KEYS).map(|(at, (_, first))| {
+        let shares = all.iter().filter(|it| it.1.key == first.key);
+        let shares =
+            shares.map(|(id, it)| format!("{:.0} % of the requests at {id}", 100.0 * it.share));
+        let (heading, key) =
+            (if at == 0 { "hot keys" } else { "" }, String::from_utf8_lossy(&first.key));
+        format!("{heading:<14}{} ({})\n", key.escape_debug(), Vec::from_iter(shares).join(", "))
     });
-    let hot: Vec<String> = hot.collect();
-    if hot.is_empty() { String::new() } else { format!("hot keys      {}\n", hot.join(", ")) }
+    lines.collect()
 }
 
 /// Whether some node knows that a member may have missed writes.
@@ -262,6 +282,7 @@ fn as_json(view: &StatusReply, answers: &Answers, activation: &Activation) -> Va
         let jobs = activation.jobs.iter().filter(|it| it.0.0 == member.id).map(|it| &it.1);
         json!({
             "jobs": Vec::from_iter(jobs),
+            "hot_keys": own.map(hot_keys_as_json),
             "id": member.id,
             "grpc": member.grpc,
             "http": member.http,
@@ -299,11 +320,14 @@ fn as_json(view: &StatusReply, answers: &Answers, activation: &Activation) -> Va
         "handoff": strategy(&view.handoff),
         "repair": strategy(&view.repair),
         "engine": strategy(&view.engine),
-        "hot_keys": view.hot_keys.iter().map(|hot| {
-            json!({ "key": String::from_utf8_lossy(&hot.key), "share": hot.share })
-        }).collect::<Vec<_>>(),
+        "hot_keys": hot_keys_as_json(view),
         "members": members.collect::<Vec<_>>(),
     })
+}
+
+fn hot_keys_as_json(status: &StatusReply) -> Value {
+    let entry = |it: &HotKey| json!({ "key": String::from_utf8_lossy(&it.key), "share": it.share });
+    status.hot_keys.iter().map(entry).collect()
 }
 
 /// Nodes send strategies as JSON. Another release may send something else.

@@ -3,13 +3,13 @@
 use super::replace::{PUBLIC, lock, replace};
 use super::{print, say};
 use anyhow::{Context, ensure};
-use quorate_security::{Grant, Role, Secret, UserName, Users};
+use quorate_security::{Grant, Role, Secret, Timestamp, TokenHash, User, UserName, Users};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 /// Manage the users and tokens in a users file
 ///
-/// Changes rewrite the file without its comments. Copy it to every node and send SIGHUP.
+/// Changes rewrite the file without its comments. Copy it to every node, which then reloads it.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(subcommand)]
@@ -31,9 +31,16 @@ enum Command {
         /// Allow everything, including changes to the cluster
         #[arg(long)]
         admin: bool,
+        #[command(flatten)]
+        lifetime: Lifetime,
     },
     /// Create a further token for a user and print it
-    Token(Entry),
+    Token {
+        #[command(flatten)]
+        entry: Entry,
+        #[command(flatten)]
+        lifetime: Lifetime,
+    },
     /// Revoke all of a user's tokens except the newest
     Prune(Entry),
     /// Remove a user, which revokes its tokens and certificates
@@ -53,18 +60,41 @@ struct Entry {
     name: UserName,
 }
 
+#[derive(Debug, clap::Args)]
+struct Lifetime {
+    /// Days until the token expires [default: it never does]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
+    days: Option<u16>,
+    /// When it expires: a date in UTC such as 2030-01-31, or a time such as 2030-01-31T12:00:00Z
+    #[arg(long, value_name = "TIME", conflicts_with = "days")]
+    expires: Option<Timestamp>,
+}
+
+impl Lifetime {
+    fn add_token(&self, user: &mut User) -> anyhow::Result<Option<Secret>> {
+        let (token, now) = (user.add_token()?, Timestamp::now());
+        if let Some(expiry) = self.expires.or(self.days.map(|days| now.after_days(days))) {
+            ensure!(expiry > now, "`--expires` is {expiry}; allowed: a time in the future");
+            user.expiries.insert(TokenHash::of(token.expose()), expiry);
+        }
+        Ok(Some(token))
+    }
+}
+
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     const UNKNOWN: &str = "no such user";
     match args.command {
-        Command::Add { entry, read, write, admin } => entry.edit(|users, name| {
+        Command::Add { entry, read, write, admin, lifetime } => entry.edit(|users, name| {
             ensure!(!users.users.contains_key(name), "exists already; edit its roles in the file");
             let read = read.into_iter().map(|prefix| Grant::new(Role::Read, prefix));
             let write = write.into_iter().map(|prefix| Grant::new(Role::Write, prefix));
             let grants = read.chain(write).chain(admin.then(|| Grant::new(Role::Admin, "")));
-            Ok(Some(users.add(name.clone(), grants.collect())?))
+            let user = users.users.entry(name.clone()).or_default();
+            user.grants.extend(grants);
+            lifetime.add_token(user)
         }),
-        Command::Token(entry) => entry
-            .edit(|users, name| Ok(Some(users.users.get_mut(name).context(UNKNOWN)?.add_token()?))),
+        Command::Token { entry, lifetime } => entry
+            .edit(|users, name| lifetime.add_token(users.users.get_mut(name).context(UNKNOWN)?)),
         Command::Prune(entry) => entry.edit(|users, name| {
             let user = users.users.get_mut(name).context(UNKNOWN)?;
             user.tokens = Vec::from_iter(user.tokens.pop());
@@ -90,7 +120,7 @@ impl Entry {
         let token =
             change(&mut users, name).with_context(|| format!("{}: {name}", file.display()))?;
         replace(file, &users.to_yaml(), PUBLIC)?;
-        say(format!("wrote {}; copy it to every node and send SIGHUP", file.display()));
+        say(format!("wrote {}; copy it to every node", file.display()));
         token.map_or(Ok(()), |token| print(format!("{}\n", token.expose())))
     }
 }
@@ -98,7 +128,12 @@ impl Entry {
 fn list(file: &Path) -> anyhow::Result<()> {
     for (name, user) in Users::load(file)?.users {
         let grants = user.grants.iter().map(|it| format!("{} {:?}, ", it.role, it.prefix));
-        print(format!("{name}: {}tokens: {}\n", String::from_iter(grants), user.tokens.len()))?;
+        let expiries = user.tokens.iter().filter_map(|token| {
+            let verb = if user.has_expired(token) { "expired" } else { "expires" };
+            Some(format!(", one {verb} at {}", user.expiries.get(token)?))
+        });
+        let [grants, expiries] = [String::from_iter(grants), String::from_iter(expiries)];
+        print(format!("{name}: {grants}tokens: {}{expiries}\n", user.tokens.len()))?;
     }
     Ok(())
 }

@@ -14,11 +14,12 @@ use super::socket::receive;
 use super::{ClientError, Options};
 use parking_lot::Mutex;
 use quorate_api::cluster::Hello;
+use quorate_api::trace::Trace;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_security::{Connector, Stream};
 use quorate_strategies::NodeId;
-use quorate_wire::Malformed;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind, single};
+use quorate_wire::{Malformed, TracedReply};
 use std::collections::VecDeque;
 use std::io;
 use std::pin::Pin;
@@ -59,6 +60,8 @@ const PING_SWEEPS: u32 = 20;
 /// closed, so that its requests fail now and not at their timeout. Sweeps are counted, not time: if
 /// this process stands still, that does not make the node silent.
 const DEAD_SWEEPS: u32 = 150;
+/// The latest traces that are kept until they are taken.
+const TRACES: usize = 256;
 
 pub(super) struct Connection {
     pub node: NodeId,
@@ -94,6 +97,7 @@ struct State {
     /// Whether it was asked since then if it is alive.
     pinged: bool,
     avoids_slow: bool,
+    traces: VecDeque<Trace>,
 }
 
 /// What the task of a connection needs from its client.
@@ -138,6 +142,7 @@ impl Connection {
             unheard: 0,
             pinged: false,
             avoids_slow: options.avoids_slow,
+            traces: VecDeque::new(),
         };
         let (up, silent, has_open_batch, has_full_batch, in_flight) = Default::default();
         Connection {
@@ -219,6 +224,10 @@ impl Connection {
         Ok(())
     }
 
+    pub fn take_traces(&self) -> VecDeque<Trace> {
+        std::mem::take(&mut self.state.lock().traces)
+    }
+
     fn overloaded(&self) -> Failure {
         Failure::Overloaded { what: format!("this client's send queue for {} is full", self.node) }
     }
@@ -261,8 +270,9 @@ impl Connection {
         let ((), mut replies) = frame.open()?;
         let mut take = |state: &mut State| {
             while replies.next_item()? {
-                let (tag, reply) = replies.tagged::<Reply>()?;
+                let (tag, reply) = replies.tagged::<TracedReply>()?;
                 let Some(entry) = state.pending.take(tag) else { continue };
+                let reply = reply.map(|it| state.keep_trace(it));
                 let reply = reply.unwrap_or_else(|malformed| {
                     let reason = format!("cannot decode the reply of {}: {malformed}", self.node);
                     let maybe_done = entry.maybe_done();
@@ -319,6 +329,17 @@ impl State {
             self.quiet_since_us = now_us;
         }
         now_us.saturating_sub(self.quiet_since_us) > QUIET_US
+    }
+
+    #[inline]
+    fn keep_trace(&mut self, TracedReply { reply, trace, .. }: TracedReply) -> Reply {
+        if let Some(trace) = trace {
+            if self.traces.len() == TRACES {
+                self.traces.pop_front();
+            }
+            self.traces.push_back(*trace);
+        }
+        reply
     }
 
     fn heard(&mut self) {

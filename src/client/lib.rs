@@ -61,6 +61,7 @@ pub use calls::{CallOptions, NewValue};
 pub use centers::Locality;
 pub use features::{Description, Descriptions};
 pub use quorate_api::scan::{Detail, Page, Scan};
+pub use quorate_api::trace::{Trace, Tracing};
 pub use quorate_security::{Connector, Credentials};
 
 use arc_swap::ArcSwap;
@@ -323,6 +324,16 @@ impl Client {
     /// cluster is down.
     pub fn submit(&self, tag: u64, request: Request, route: Route, sink: &Arc<dyn Sink>) {
         self.shared.dispatch(tag, request, route, None, sink);
+    }
+
+    /// The traces that have come since the last call, oldest first: one for each attempt, and at
+    /// most 256 for each connection. [`Connector::tracing`] says which requests have one.
+    pub fn take_traces(&self) -> Vec<Trace> {
+        let routing = self.shared.routing.load();
+        let connections = routing.nodes.iter().flat_map(|node| &node.connections);
+        let mut traces = Vec::from_iter(connections.flat_map(|it| it.take_traces()));
+        traces.sort_by_key(|it| it.ended_us);
+        traces
     }
 
     /// All members, ascending by id, whether reachable or not.

@@ -5,7 +5,7 @@ use crate::{IN_FLIGHT_MAX, RECORD_BYTES};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-const BUFFER_MIB: usize = 1_024;
+pub(crate) const BUFFER_MIB: usize = 1_024;
 const CONNECTIONS: usize = 16_384;
 
 /// Earlier releases refuse a file that has such a field, so it is written only if it is changed.
@@ -47,7 +47,9 @@ pub struct Limits {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = LEAST_MIB, max = MOST_MIB))]
     pub memory_mib: Option<u64>,
-    /// Memory for the requests and replies that all connections are sending and receiving.
+    /// Memory for the requests and replies that all connections are sending and receiving. Each
+    /// internal queue holds a quarter of it at most. With `memory_mib`, the default is a quarter of
+    /// that, but at least 64 and 32 times `value_bytes`, and at most 1024.
     #[serde(skip_serializing_if = "is::<BUFFER_MIB>")]
     #[schemars(range(min = 64, max = 1_000_000), extend("default" = BUFFER_MIB))]
     pub buffer_mib: usize,
@@ -73,6 +75,13 @@ impl Limits {
     #[inline]
     pub fn longest_key(&self) -> usize {
         self.key_bytes.min(65_000)
+    }
+
+    /// The size of an internal queue that holds `most` bytes if memory is plentiful.
+    #[doc(hidden)]
+    #[inline]
+    pub fn queue_bytes(&self, most: usize) -> usize {
+        most.min(self.buffer_mib.saturating_mul(1 << 18))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Divides `limits.memory_mib` among the parts of a node, and chooses its default.
 
-use crate::{BtreeConfig, ClusterConfig, EngineConfig, LsmConfig};
+use crate::limits::BUFFER_MIB;
+use crate::{BtreeConfig, ClusterConfig, EngineConfig, Limits, LsmConfig};
 use quorate_schema::OutOfRange;
 use serde_json::{Value, json};
 
@@ -18,6 +19,12 @@ pub(crate) fn default_mib(file: &Value, machine_bytes: Option<u64>) -> Option<u6
     let mut engines = file["cluster"]["engine"].as_object().into_iter().flatten();
     let has_sizes = engines.any(|(_, engine)| SIZES.iter().any(|it| engine.get(it).is_some()));
     machine_bytes.filter(|_| !has_sizes).map(|it| ((it >> 20) / 4).clamp(LEAST_MIB, MOST_MIB))
+}
+
+/// The default of `limits.buffer_mib`. The largest values must fit, also as JSON.
+pub(crate) fn default_buffer_mib(limits: &Limits) -> usize {
+    let least = ((32 * limits.value_bytes) >> 20).max(64);
+    limits.memory_mib.map_or(BUFFER_MIB, |mib| (mib as usize / 4).max(least).min(BUFFER_MIB))
 }
 
 impl ClusterConfig {
@@ -64,6 +71,16 @@ mod tests {
         assert_eq!(of(json!({"lsm": {"sync": "never"}}), 256), Some(LEAST_MIB));
         assert_eq!(of(json!({"lsm": {"cache_mib": 64}}), 8_192), None);
         assert_eq!(of(json!({"lsm": {"memtable_mib": 512}}), 8_192), None);
+    }
+
+    #[test]
+    fn buffers_follow_the_memory_and_the_largest_value() {
+        let of = |memory_mib, value_mib: usize| {
+            let value_bytes = value_mib << 20;
+            default_buffer_mib(&Limits { memory_mib, value_bytes, ..Limits::default() })
+        };
+        let sizes = [None, Some(128), Some(1_024), Some(8_192)].map(|mib| of(mib, 1));
+        assert_eq!((sizes, of(Some(128), 16)), ([1_024, 64, 256, 1_024], 512));
     }
 
     #[test]

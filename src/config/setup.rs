@@ -70,18 +70,28 @@ pub struct TimingExtras {
     #[serde(skip_serializing_if = "is_a_week")]
     #[schemars(range(min = 0, max = 1_000_000_000), extend("default" = WEEK_S))]
     pub scrub_interval_s: u32,
+    /// Requests that take this long enter the slow log, and `status` warns of a disk that does.
+    /// 0 turns both off.
+    #[serde(skip_serializing_if = "is_usual_threshold")]
+    #[schemars(range(min = 0, max = 3_600_000), extend("default" = SLOW_MS))]
+    pub slow_ms: u32,
 }
 
 const WEEK_S: u32 = 7 * 86_400;
+const SLOW_MS: u32 = 100;
 
 /// Earlier releases refuse a file that has the field.
 fn is_a_week(seconds: &u32) -> bool {
     *seconds == WEEK_S
 }
 
+fn is_usual_threshold(ms: &u32) -> bool {
+    *ms == SLOW_MS
+}
+
 impl Default for TimingExtras {
     fn default() -> Self {
-        TimingExtras { scrub_interval_s: WEEK_S }
+        TimingExtras { scrub_interval_s: WEEK_S, slow_ms: SLOW_MS }
     }
 }
 

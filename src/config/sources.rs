@@ -84,6 +84,10 @@ impl Sources {
         // `btree` needs a disk reserve that grows with its cache.
         let default = default.filter(|_| matches!(config.cluster.engine, EngineConfig::Lsm(_)));
         config.cluster.limits.memory_mib = config.cluster.limits.memory_mib.or(default);
+        if document["cluster"]["limits"].get("buffer_mib").is_none() {
+            let limits = &mut config.cluster.limits;
+            limits.buffer_mib = crate::memory::default_buffer_mib(limits);
+        }
         Ok(config)
     }
 

@@ -34,7 +34,7 @@ pub mod message {
         Ballot, Digest, EMBEDDED_JSON, Failure, Header, KeyRequest, LastHeard, Level, MemberState,
         Message, Operation, Outcome, READ_ONLY, Refused, Reply, Request, RequestId, UnknownLevel,
         atomic, cluster, extension, factor, guarantees, jobs, keyspace, order, recovery, room,
-        scan, spread, token, ttl,
+        scan, spread, token, trace, ttl,
     };
 
     #[deprecated(note = "use `LastHeard`")]

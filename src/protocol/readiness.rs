@@ -77,16 +77,36 @@ impl View<'_> {
     }
 
     pub fn why_not_ready(&self) -> Option<&'static str> {
+        self.why_unfit(self.reaches_all_ranges(), "too few replicas of some range are alive")
+    }
+
+    /// A node that is cut off cannot tell that from the loss of all others. It gives way to them,
+    /// unless its default levels need no peer.
+    pub fn why_not_serving(&self) -> Option<&'static str> {
+        let defaults = [self.settings.read_level(), self.settings.write_level()];
+        let n = self.settings.replication.n;
+        let has_peers = self.reaches_all_ranges()
+            || self.routing.has_some_quorum(self.settings.id, |id| self.health(id).is_alive())
+            || defaults.iter().all(|it| it.needed(n) == 1) && self.superseded_by().is_none();
+        self.why_unfit(has_peers, "this node reaches too few replicas of every range")
+    }
+
+    fn reaches_all_ranges(&self) -> bool {
         let Settings { replication, topology, .. } = &self.settings.base;
         let is_alive = |id| self.membership.health(id).is_alive();
         let alive = || topology.members.iter().filter(|member| is_alive(member.id)).count();
-        // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.
-        let is_member = || topology.members.iter().any(|member| member.id == self.settings.id);
-        let has_quorum = replication.sloppy && alive() > replication.n / 2
+        replication.sloppy && alive() > replication.n / 2
             || self.routing.has_quorum(is_alive)
             || replication.is_per_center()
                 && self.knows_its_peers()
-                && self.routing.has_local_quorum(self.settings.id, is_alive);
+                && self.routing.has_local_quorum(self.settings.id, is_alive)
+    }
+
+    /// `otherwise`: the reason if only `has_quorum` is lacking.
+    fn why_unfit(&self, has_quorum: bool, otherwise: &'static str) -> Option<&'static str> {
+        // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.
+        let is_member =
+            || self.settings.topology.members.iter().any(|it| it.id == self.settings.id);
         if self.settings.removed.contains(&self.settings.id) {
             Some(HAS_LEFT)
         } else if let Some(why) = self.outdated() {
@@ -98,7 +118,7 @@ impl View<'_> {
         } else if !has_quorum && self.superseded_by().is_some() {
             Some(SUPERSEDED)
         } else if !has_quorum {
-            Some("too few replicas of some range are alive")
+            Some(otherwise)
         } else {
             let reads = self.bootstrap.is_some_and(|it| it.is_new || !is_member());
             reads.then_some("this node still reads its data from the others")

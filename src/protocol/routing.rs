@@ -459,6 +459,20 @@ impl Routing {
         })
     }
 
+    /// Whether some range has a majority that satisfies `is_alive`: of all its owners, or of those
+    /// in the data centre of a node if the replication factor names data centres.
+    pub(super) fn has_some_quorum(&self, of: NodeId, is_alive: impl Fn(NodeId) -> bool) -> bool {
+        let is_per_center = matches!(self.factors[0], Factor::PerCenter(_));
+        let has_majority = |group: &BTreeSet<NodeId>, is_local: bool| {
+            let all = group.iter().filter(|it| !is_local || self.locations.are_together(**it, of));
+            all.clone().filter(|it| is_alive(**it)).count() > all.count() / 2
+        };
+        self.groups.iter().any(|Group { before, after }| {
+            let has_both = |local| has_majority(before, local) && has_majority(after, local);
+            has_both(false) || is_per_center && has_both(true)
+        })
+    }
+
     /// What each node owns of the token space.
     pub fn shares(&self) -> &BTreeMap<NodeId, Share> {
         self.shares.get_or_init(|| self.placement.ownership())

@@ -3,6 +3,7 @@
 use crate::credentials::{invalid, provider};
 use crate::{ANY_NODE, Credentials, Secret, SecurityError, Stream, Subject};
 use quorate_api::cluster::Hello;
+use quorate_api::trace::Tracing;
 use quorate_strategies::NodeId;
 use rustls::ClientConfig;
 use rustls::client::Resumption;
@@ -22,6 +23,7 @@ pub struct Connector {
     tls: Option<Arc<ClientConfig>>,
     token: Option<Secret>,
     single_address: bool,
+    tracing: Tracing,
     /// If there are any, all connections go to these addresses, in turn.
     gateways: Arc<[SocketAddr]>,
     turn: Arc<AtomicUsize>,
@@ -63,6 +65,11 @@ impl Connector {
         Connector { single_address, ..self }
     }
 
+    /// Makes a client ask for the traces of its requests, which `Client::take_traces` returns.
+    pub fn tracing(self, tracing: Tracing) -> Connector {
+        Connector { tracing, ..self }
+    }
+
     #[doc(hidden)]
     pub fn is_single_address(&self) -> bool {
         self.single_address
@@ -84,6 +91,7 @@ impl Connector {
     pub fn hello(&self) -> Hello {
         let mut hello = Hello::new(None);
         hello.token.clone_from(&self.token);
+        hello.tracing = self.tracing;
         hello
     }
 

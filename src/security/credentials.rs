@@ -39,7 +39,7 @@ pub(crate) fn invalid(cause: impl ToString) -> SecurityError {
 }
 
 // The PEM parser's errors can quote a private key, so they are not passed on.
-fn certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, SecurityError> {
+pub(crate) fn certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, SecurityError> {
     let all = CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<Vec<_>, _>>();
     let all = all.ok().filter(|all| !all.is_empty());
     all.ok_or_else(|| invalid("found no certificate; allowed: PEM with `BEGIN CERTIFICATE`"))

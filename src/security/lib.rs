@@ -21,17 +21,20 @@ mod acceptor;
 mod authority;
 mod connector;
 mod credentials;
+mod expiry;
 mod stream;
 mod subject;
 #[cfg(test)]
 mod tests;
 mod token;
+mod user_entry;
 mod users;
 
 pub use acceptor::Acceptor;
 pub use authority::Authority;
 pub use connector::Connector;
 pub use credentials::{Credentials, provider};
+pub use expiry::Timestamp;
 pub use quorate_api::cluster::Secret;
 pub use stream::Stream;
 pub use subject::{ANY_NODE, Subject, UserName};

@@ -63,6 +63,8 @@ fn mistakes_in_a_users_file_grant_nothing_and_quote_no_token() {
         ("a: {tokens: [hidden]}".into(), "64 hexadecimal digits"),
         (format!("a: {{tokens: ['{empty}']}}"), "empty token"),
         (format!("a: {{tokens: ['{hash}']}}\n  b: {{tokens: ['{hash}']}}"), "a and b share"),
+        (format!("a: {{tokens: [{{hash: '{hash}', expires: hidden}}]}}"), "not a time"),
+        (format!("a: {{tokens: [{{hash: '{hash}', expiry: 2030-01-01}}]}}"), "expiry"),
         ("a: {grants: [{role: root}]}".into(), "read, write, admin"),
         ("a: {grants: [{role: read, prefx: a}]}".into(), "prefx"),
         ("a:\n    grants:\n    - role: read\n      prefix:".into(), "line"),

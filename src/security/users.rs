@@ -1,6 +1,7 @@
 //! The users file: who may do what with which keys.
 
-use crate::{Secret, SecurityError, TokenHash, UserName, new_token, read_text};
+use crate::user_entry::UserEntry;
+use crate::{Secret, SecurityError, Timestamp, TokenHash, UserName, new_token, read_text};
 use quorate_schema::yaml::{self, Malformed};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -28,11 +29,13 @@ pub struct Grant {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, default)]
+#[serde(from = "UserEntry", into = "UserEntry")]
 #[non_exhaustive]
 pub struct User {
     pub grants: Vec<Grant>,
     pub tokens: Vec<TokenHash>,
+    /// When some of the tokens stop working.
+    pub expiries: BTreeMap<TokenHash, Timestamp>,
 }
 
 /// The contents of a users file.
@@ -63,6 +66,11 @@ impl User {
     /// Whether the user has `role` for `key`, and therefore for every key that starts with it.
     pub fn has(&self, role: Role, key: &[u8]) -> bool {
         self.grants.iter().any(|it| it.role >= role && key.starts_with(it.prefix.as_bytes()))
+    }
+
+    #[inline]
+    pub fn has_expired(&self, token: &TokenHash) -> bool {
+        self.expiries.get(token).is_some_and(|expiry| *expiry <= Timestamp::now())
     }
 
     /// Creates a further token and keeps its hash.
@@ -106,12 +114,13 @@ impl Users {
     /// # Errors
     /// See [`new_token`].
     pub fn add(&mut self, name: UserName, grants: Vec<Grant>) -> Result<Secret, SecurityError> {
-        let mut user = User { grants, tokens: Vec::new() };
+        let mut user = User { grants, ..User::default() };
         let token = user.add_token()?;
         self.users.insert(name, user);
         Ok(token)
     }
 
+    /// Also if the token has expired.
     pub fn owner_of(&self, token: &TokenHash) -> Option<&UserName> {
         self.users.iter().find(|(_, user)| user.tokens.contains(token)).map(|(name, _)| name)
     }

@@ -16,8 +16,9 @@ mod tests;
 use crate::Security;
 pub use audit::note_denial;
 use axum::http::{HeaderMap, header};
+use quorate_api::trace::Trace;
 use quorate_api::{Failure, Request};
-use quorate_security::{Role, Stream, Subject, TokenHash, UserName};
+use quorate_security::{Role, Stream, Subject, TokenHash, User, UserName, Users};
 use quorate_strategies::NodeId;
 use quorate_wire::{Ask, StatusReply};
 use rules::Rule;
@@ -29,6 +30,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 const PLAINTEXT: &str = "this node requires TLS; use https:// or `--tls-ca`";
 const MISSING: &str = "send a bearer token or a client certificate";
 const BROWSER: &str = "a browser must send a bearer token";
+const EXPIRED: &str = "the token has expired";
 const UNKNOWN: &str = "the token or user is unknown or has been revoked";
 
 /// Why a request is not served. It has had no effect.
@@ -69,6 +71,18 @@ struct Login {
     token: Option<TokenHash>,
 }
 
+impl Login {
+    /// Its entry in the present users file, or why it no longer counts.
+    fn user<'a>(&self, all: &'a Users) -> Result<&'a User, &'static str> {
+        let user = all.users.get(&self.name).ok_or(UNKNOWN)?;
+        match &self.token {
+            Some(token) if !user.tokens.contains(token) => Err(UNKNOWN),
+            Some(token) if user.has_expired(token) => Err(EXPIRED),
+            _ => Ok(user),
+        }
+    }
+}
+
 impl Remote {
     pub fn of(stream: &Stream) -> Remote {
         let address = stream.tcp().peer_addr().ok();
@@ -107,7 +121,9 @@ impl Remote {
             (None, _) => return Err(refuse(MISSING)),
         };
         let name = name.ok_or_else(|| refuse(UNKNOWN))?;
-        Ok(Caller::new(self, Some(Login { security: Arc::clone(security), name, token })))
+        let login = Login { security: Arc::clone(security), name, token };
+        security.with_users(|all| login.user(all).map(drop)).map_err(refuse)?;
+        Ok(Caller::new(self, Some(login)))
     }
 
     /// The same for HTTP and gRPC. A browser presents its certificate on behalf of any page, even
@@ -150,11 +166,9 @@ impl Caller {
 
     /// Every decision on a role is made here.
     fn require(&self, role: Role, key: &[u8]) -> Result<(), Denied> {
-        let Some(Login { security, name, token }) = &self.login else { return Ok(()) };
+        let Some(login @ Login { security, name, .. }) = &self.login else { return Ok(()) };
         security.with_users(|all| {
-            let user = all.users.get(name);
-            let user = user.filter(|user| token.is_none_or(|it| user.tokens.contains(&it)));
-            if user.ok_or(Denied::Unauthenticated(UNKNOWN))?.has(role, key) {
+            if login.user(all).map_err(Denied::Unauthenticated)?.has(role, key) {
                 return Ok(());
             }
             let scope = if key.is_empty() { "all keys" } else { "this key or prefix" };
@@ -214,6 +228,13 @@ impl Caller {
     pub fn redact(&self, mut status: StatusReply) -> StatusReply {
         status.hot_keys.retain(|hot| self.require(Role::Read, &hot.key).is_ok());
         status
+    }
+
+    /// The same for a slow log.
+    pub fn redact_traces(&self, traces: &mut [Trace]) {
+        for trace in traces {
+            trace.key.take_if(|key| self.require(Role::Read, key).is_err());
+        }
     }
 }
 

@@ -54,6 +54,7 @@ pub fn node(
     node.negotiate(supported_features(), fingerprint(config, identity), identity.agreement());
     node.declare_keyspaces(Layout::of(config).shared.all_keyspaces(), config.cluster.suits_paxos());
     node.offload_placements();
+    node.record_steps();
     super::summary_file::restore(identity, data, &mut node);
     match data {
         Data::Whole => {}

@@ -18,6 +18,7 @@ mod redis;
 mod replies;
 mod search;
 mod timers;
+mod traces;
 mod warnings;
 
 pub use search::SEEKING;
@@ -33,6 +34,7 @@ use super::origin::Origin;
 use super::peers::Peers;
 use super::sessions::Sessions;
 use super::shared::Shared;
+use super::slow_log::SlowLog;
 use super::socket::Socket;
 use super::storage::{BackgroundScan, Range, Saves, Storage};
 use super::waiting::{Kind, Pending, Waiter, Waiting, fields};
@@ -109,6 +111,7 @@ pub struct State {
     saves: Saves,
     stats: DriverStats,
     hot_keys: HotKeys,
+    slow_log: SlowLog,
     /// Sockets that may have more to read, and whether that ends.
     ready: Vec<(Owner, bool)>,
     spare_ready: Vec<(Owner, bool)>,
@@ -158,12 +161,20 @@ fn kind_of(request: &Request) -> Kind {
 }
 
 impl Driver {
+    /// Applies what the node file says to the shell around the node.
+    pub fn configure(&mut self, config: &quorate_config::NodeSetup) {
+        self.state.slow_log.threshold_us = u64::from(config.extras.cluster.timing.slow_ms) * 1_000;
+        self.storage.configure(config);
+        self.state.file = Some(config.clone().into());
+    }
+
     fn fire_timers(&mut self, until_us: u64) {
         while let Some(timer) = self.state.timers.due(until_us) {
             self.step(Input::Timer(timer));
             if timer == Timer::Judge {
                 self.state.sessions.recount();
                 self.state.redis.sweep();
+                self.state.hot_keys.age(self.now.mono_us);
                 self.publish_ready();
             }
         }
@@ -171,10 +182,10 @@ impl Driver {
 
     fn handle(&mut self, inbound: Inbound) {
         match inbound {
-            Inbound::Client { mut stream, frames, permit, caller } => {
+            Inbound::Client { mut stream, frames, permit, caller, tracing } => {
                 let id = self.state.sessions.next_id();
                 self.watch(&mut stream, Owner::Session(id));
-                self.state.sessions.open(Socket::new(stream, frames), permit, caller);
+                self.state.sessions.open(Socket::new(stream, frames), permit, caller, tracing);
                 self.begin_session(id);
             }
             Inbound::Redis(connection) => self.open_redis(connection),
@@ -208,7 +219,7 @@ impl Driver {
                 self.step(Input::Loaded { ticket, result });
             }
             Inbound::Call { request, begun_us, reply } => {
-                self.handle_call(Waiter::Once(reply), begun_us, request);
+                self.handle_call(Waiter::Call(reply), begun_us, request);
             }
             Inbound::Change { change, factor, reply } => {
                 self.order(reply, |it, tag| match factor {
@@ -228,6 +239,7 @@ impl Driver {
             Inbound::Status(reply) => {
                 let _ = reply.send(Box::new(self.report()));
             }
+            Inbound::SlowLog(reply) => drop(reply.send(self.state.slow_log.entries())),
             Inbound::Stopping => {
                 for id in self.state.sessions.ids() {
                     self.state.sessions.announce_end(id, STOPPING);
@@ -257,8 +269,8 @@ impl Driver {
             return drop(reply.send(Reply::Failed(Failure::Overloaded { what: SEEKING.into() })));
         }
         let (waiter, since_us) = (Waiter::Once(reply), self.now.mono_us);
-        let tag =
-            self.state.waiting.insert(Pending { waiter, kind: Kind::Put, bytes: 0, since_us });
+        let pending = Pending { waiter, kind: Kind::Put, key: Bytes::new(), bytes: 0, since_us };
+        let tag = self.state.waiting.insert(pending);
         hand(self, tag);
     }
 
@@ -342,19 +354,22 @@ impl Driver {
             _ if kind.writes() => bytes,
             _ => 0,
         };
-        let pending = Pending { waiter, kind, bytes, since_us: self.now.mono_us };
+        let key = match &request.operation {
+            Operation::Scan(scan) => scan.prefix.clone(),
+            _ => request.key.clone(),
+        };
+        let pending = Pending { waiter, kind, key, bytes, since_us: self.now.mono_us };
         let tag = self.state.waiting.insert(pending);
         if kind != Kind::Scan {
             self.state.hot_keys.note(&request.key);
         }
-        if kind.writes() && self.state.waiting.bytes() > PATIENT_BYTES {
+        let most = self.node.limits().queue_bytes(UNFINISHED_WRITES_MAX_BYTES);
+        if kind.writes() && self.state.waiting.bytes() > PATIENT_BYTES.min(most / 8) {
             request.timeout_ms = request.timeout_ms.map(|ms| ms.min(self.node.usual_timeout_ms()));
         }
-        if kind.writes()
-            && !has_room(self.state.waiting.bytes(), UNFINISHED_WRITES_MAX_BYTES, bytes)
-        {
+        if kind.writes() && !has_room(self.state.waiting.bytes(), most, bytes) {
             self.state.stats.writes_refused[kind as usize] += 1;
-            let what = "the unfinished writes of this node exceed 256 MiB".to_string();
+            let what = format!("the unfinished writes of this node exceed {} MiB", most >> 20);
             self.reply(tag, Reply::Failed(Failure::Overloaded { what }));
         } else if kind == Kind::Get && self.state.waiting.len() < self.node.in_flight_limit() {
             match self.state.waiting.join(tag, request) {
@@ -422,6 +437,7 @@ impl Driver {
             self.carry_out();
         }
         self.state.loaded_bytes = 0;
+        self.collect_steps();
         // While few requests come, the next round commits, unless something arrives before it. That
         // is cheaper and quicker than to wake the writer.
         let waits = self.state.pace.is_calm() && self.storage.is_calm(&self.state.saves);
@@ -458,8 +474,8 @@ impl Driver {
                 self.peers.send(to, message);
             }
             Effect::Load { ticket, key, expires_us } => {
-                let has_time = self.state.loaded_bytes < ROUND_BYTES;
-                let Some(result) = has_time.then(|| self.storage.peek(&key)).flatten() else {
+                let Some(result) = self.may_load().then(|| self.storage.peek(&key)).flatten()
+                else {
                     return self.storage.load(ticket, key, expires_us);
                 };
                 self.state.loaded_bytes += result.iter().flatten().map(Bytes::len).sum::<usize>();
@@ -485,6 +501,10 @@ impl Driver {
             Effect::Topology(_) => self.follow(),
             Effect::Event(event) => self.log_event(event),
         }
+    }
+
+    fn may_load(&self) -> bool {
+        self.state.loaded_bytes < self.node.limits().queue_bytes(ROUND_BYTES)
     }
 
     fn scan(&self, ticket: Ticket, range: Range) {
@@ -588,6 +608,7 @@ impl Driver {
     /// nothing to read.
     fn publish_ready(&mut self) {
         if self.state.search.is_some() {
+            self.shared.set_serving(Some(SEEKING));
             return self.shared.set_ready(Some(SEEKING));
         }
         let why_not = self.node.why_not_ready().or_else(|| {
@@ -619,7 +640,13 @@ impl Driver {
         if let Some(Err(error)) = self.node.superseded_by().map(|it| self.identity.go_above(it)) {
             tracing::warn!("cannot note the incarnation that the others know: {error}");
         }
-        self.shared.set_ready(why_not.or(self.storage.hangs().then_some(super::storage::HANGS)));
+        let hangs = self.storage.hangs().then_some(super::storage::HANGS);
+        let why_not_serving = why_not.and_then(|why| match self.shared.is_open() {
+            true => self.node.why_not_serving().or(self.isolation().map(|_| why)),
+            false => Some(why),
+        });
+        self.shared.set_serving(why_not_serving.or(hangs));
+        self.shared.set_ready(why_not.or(hangs));
     }
 
     fn report(&self) -> Report {
@@ -653,6 +680,8 @@ impl Driver {
         stats.redis = self.state.redis.stats.clone();
         stats.waiting = self.state.waiting.len() as u64;
         stats.hot_keys = self.state.hot_keys.top();
+        stats.slow_requests = self.state.slow_log.count;
+        stats.storage_durations = self.storage.durations.histograms();
         stats.is_damaged = self.storage.problem().is_some();
         stats.saves_bytes = self.storage.waiting_bytes() as u64;
         stats

@@ -3,6 +3,7 @@
 use super::grpc_port::receive;
 use super::handle::{NodeHandle, STOPPING};
 use quorate_api::cluster::Hello;
+use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frames, Kind, single};
 use quorate_wire::{Ask, Told};
 use std::io;
@@ -19,7 +20,7 @@ const CREATION_LIMIT: Duration = Duration::from_secs(3_600);
 /// It is sent with this node's credentials, so the caller's rights must have been checked.
 pub async fn ask(
     node: &NodeHandle,
-    Hello { forward_to: address, order, .. }: Hello,
+    Hello { forward_to: address, order, tracing, .. }: Hello,
     question: &Ask,
 ) -> io::Result<Option<(Told, Hello)>> {
     let Some(address) = address else { return Ok(None) };
@@ -29,23 +30,33 @@ pub async fn ask(
     if id == node.shared.id() {
         return Ok(None);
     }
-    let connector = node.security.connector();
-    let mut hello = connector.hello();
-    hello.order.clone_from(&order);
-    let exchange = async {
-        let mut stream = connector.connect(address, Some(id), CONNECT_LIMIT).await?;
-        stream.send(&single(Kind::Ask, &(question.clone(), hello))).await?;
-        receive(&mut stream, &mut Frames::default(), None).await
-    };
+    let mut hello = Hello::new(None);
+    (hello.order, hello.tracing) = (order, tracing);
+    exchange(node, (id, &address), question, hello).await.map(Some)
+}
+
+/// Asks another member with this node's credentials.
+pub async fn exchange(
+    node: &NodeHandle,
+    (id, address): (NodeId, &str),
+    question: &Ask,
+    hello: Hello,
+) -> io::Result<(Told, Hello)> {
     let limit = match question {
-        _ if order.is_some() => CREATION_LIMIT,
+        _ if hello.order.is_some() => CREATION_LIMIT,
         Ask::Status => STATUS_LIMIT,
         Ask::CreateKeyspace(_) => CREATION_LIMIT,
         _ => ORDER_LIMIT,
     };
+    let exchange = async {
+        let mut stream =
+            node.security.connector().connect(address, Some(id), CONNECT_LIMIT).await?;
+        stream.send(&single(Kind::Ask, &(question.clone(), hello))).await?;
+        receive(&mut stream, &mut Frames::default(), None).await
+    };
     let frame = tokio::time::timeout(limit, exchange).await??;
     match frame.kind {
         Kind::End => Err(io::Error::other(frame.open::<String>()?.0)),
-        _ => Ok(Some(frame.open::<(Told, Hello)>()?.0)),
+        _ => Ok(frame.open::<(Told, Hello)>()?.0),
     }
 }

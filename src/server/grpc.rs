@@ -22,10 +22,12 @@ use super::join;
 use super::socket::Stream;
 use bounds::exhausted;
 use quorate_api::Failure;
+use quorate_api::trace::Tracing;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind};
 use quorate_wire::store_server::Store;
 use quorate_wire::{
     ClientBatch, MembersChange, MembersReply, Reply, ReplyBatch, StatusReply, StatusRequest,
+    TracedReply,
 };
 use std::io;
 use std::sync::Arc;
@@ -95,8 +97,9 @@ impl ClientService {
         own.set_nonblocking(true)?;
         node.set_nonblocking(true)?;
         let stream = Stream::Unix(mio::net::UnixStream::from_std(node));
+        let tracing = Tracing::Failures;
         self.port
-            .tell(Inbound::Client { stream, frames: Frames::default(), permit, caller })
+            .tell(Inbound::Client { stream, frames: Frames::default(), permit, caller, tracing })
             .await?;
         Ok((UnixStream::from_std(own)?, own_permit))
     }
@@ -156,14 +159,14 @@ impl Store for ClientService {
             deadline.limit(&mut decoded, &self.port.node.config.cluster.timing);
         }
         let mut reply = self.port.node.call(decoded, &call).await?;
-        if let quorate_api::Reply::Read(answer) = &mut reply {
+        if let quorate_api::Reply::Read(answer) = &mut reply.reply {
             call.has_body(answer.values.iter().map(|it| it.payload.value.len()).sum());
             let mut values = answer.values.iter_mut().map(|shown| &mut shown.payload.value);
             let bodies = &self.port.node.bodies;
             let kept = values.try_for_each(|it| bodies.keep(it.clone()).map(|kept| *it = kept));
-            reply = kept.map_or_else(quorate_api::Reply::Failed, |()| reply);
+            reply = kept.map_or_else(|it| quorate_api::Reply::Failed(it).into(), |()| reply);
         }
-        Ok(Response::new(quorate_wire::encode_reply(tag, reply)))
+        Ok(Response::new(encode(tag, reply)))
     }
 
     async fn change_members(
@@ -245,7 +248,22 @@ fn decode(frame: Frame) -> io::Result<Vec<Reply>> {
     let (((), mut items), mut replies) = (frame.open()?, Vec::new());
     while items.next_item()? {
         let (tag, reply) = items.tagged()?;
-        replies.push(quorate_wire::encode_reply(tag, reply?));
+        replies.push(encode(tag, reply?));
     }
     Ok(replies)
+}
+
+fn encode(tag: u64, traced: TracedReply) -> Reply {
+    let (silence, mut reply) = (traced.silence(), quorate_wire::encode_reply(tag, traced.reply));
+    if let Some(quorate_wire::reply::Outcome::Failure(failure)) = &mut reply.outcome {
+        name_replicas(failure, silence);
+    }
+    reply
+}
+
+/// Adds [`TracedReply::silence`] to the reason of a failure.
+fn name_replicas(failure: &mut quorate_wire::Failure, silence: Option<String>) {
+    let Some(silence) = silence else { return };
+    let separator = if failure.reason.is_empty() { "" } else { "; " };
+    failure.reason = format!("{}{separator}{silence}", failure.reason);
 }

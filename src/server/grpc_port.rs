@@ -21,6 +21,7 @@ use super::socket;
 use quorate_api::Outcome;
 use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::order::Order;
+use quorate_api::trace::Tracing;
 use quorate_protocol::Input;
 use quorate_security::{Secret, Stream};
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
@@ -50,7 +51,7 @@ pub struct GrpcPort {
 enum Purpose {
     Peer(Option<quorate_strategies::NodeId>, Frame),
     Question(Arc<Caller>, Box<(Ask, Hello)>),
-    Session(Arc<Caller>),
+    Session(Arc<Caller>, Tracing),
 }
 
 /// Small frames leave at once, and a machine that is gone is noticed within half a minute.
@@ -165,7 +166,7 @@ impl GrpcPort {
                 let caller = caller(&hello)?;
                 shared.hello().common_format(&hello).map_err(io::Error::other)?;
                 slots.settle(activity, Class::Client)?;
-                Ok(Purpose::Session(caller))
+                Ok(Purpose::Session(caller, hello.tracing))
             }
             other => Err(io::Error::other(format!("a connection that begins with {other:?}"))),
         }
@@ -191,14 +192,14 @@ impl GrpcPort {
                 };
                 tokio::time::timeout(FIRST_FRAME, stream.send(&told)).await?
             }
-            Ok(Purpose::Session(caller)) => {
+            Ok(Purpose::Session(caller, tracing)) => {
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(shared.opened());
                 open.await.ok_or_else(|| io::Error::other(STOPPING))?;
                 let own = ((shared.id(), shared.fingerprint()), shared.hello());
                 stream.send(&single(Kind::Pong, &own)).await?;
                 let (stream, permit) = (socket::Stream::adopt(stream)?, permit.into_session());
-                self.tell(Inbound::Client { stream, frames, permit, caller }).await
+                self.tell(Inbound::Client { stream, frames, permit, caller, tracing }).await
             }
             Err(error) => {
                 drop(frames);
@@ -216,7 +217,7 @@ impl GrpcPort {
         caller: &Caller,
         (ask, hello): (Ask, Hello),
     ) -> io::Result<(Told, Hello)> {
-        let order = hello.order.as_deref().cloned();
+        let (order, tracing) = (hello.order.as_deref().cloned(), hello.tracing);
         let access = order.iter().try_for_each(|it| caller.check_order(it));
         let answer = match access.and_then(|()| caller.check_ask(&ask)) {
             Err(denied) => (Told::Refused(denied.to_string()), self.node.shared.hello()),
@@ -225,6 +226,10 @@ impl GrpcPort {
                 None => {
                     let mut info = join::own_info(&self.node.config);
                     info.is_listening = self.node.shared.holds_requests();
+                    info.why_not_serving = self.node.shared.why_not_serving().map(String::from);
+                    if tracing == Tracing::All {
+                        info.slow_requests = self.node.slow_requests().await;
+                    }
                     let told = match self.carry_out(order).await {
                         Ok(()) => self.answer(ask, &mut info).await?,
                         Err(why) => Told::Refused(why),
@@ -236,13 +241,11 @@ impl GrpcPort {
                 }
             },
         };
-        Ok(match answer {
-            (Told::Status(status), mut hello) => {
-                hello.node.iter_mut().for_each(|it| it.admin_prefixes = caller.admin_prefixes());
-                (Told::Status(caller.redact(status)), hello)
-            }
-            other => other,
-        })
+        let (told, mut hello) = answer;
+        hello.node.iter_mut().for_each(|it| caller.redact_traces(&mut it.slow_requests));
+        let Told::Status(status) = told else { return Ok((told, hello)) };
+        hello.node.iter_mut().for_each(|it| it.admin_prefixes = caller.admin_prefixes());
+        Ok((Told::Status(caller.redact(status)), hello))
     }
 
     async fn carry_out(&self, order: Option<Order>) -> Result<(), String> {

@@ -12,12 +12,13 @@ use super::space;
 use super::storage::Storage;
 use quorate_api::cluster::portable_partitioning;
 use quorate_api::scan::Page;
+use quorate_api::trace::Trace;
 use quorate_api::{Failure, Reply, Request};
 use quorate_config::NodeSetup;
 use quorate_engine::Stats;
 use quorate_protocol::{Health, MemberChange};
 use quorate_strategies::Member;
-use quorate_wire::{HotKey, MemberStatus, StatusReply};
+use quorate_wire::{HotKey, MemberStatus, StatusReply, TracedReply};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -51,6 +52,8 @@ pub struct NodeHandle {
     asks_engine: Arc<tokio::sync::Mutex<()>>,
     pub compaction: Arc<parking_lot::Mutex<quorate_wire::CompactionReport>>,
     pub last_stats: parking_lot::Mutex<Stats>,
+    /// The file system of the data folder cannot read from the page cache without blocking.
+    pub has_blocking_reads: bool,
 }
 
 impl NodeHandle {
@@ -68,6 +71,7 @@ impl NodeHandle {
         NodeHandle {
             inbox: inbox.clone(),
             shared: Arc::clone(shared),
+            has_blocking_reads: has_blocking_reads(&config),
             config,
             storage: Arc::clone(storage),
             bodies: Budget::new(&open, Room::LargeBodies),
@@ -120,13 +124,13 @@ impl NodeHandle {
     }
 
     /// Serves one request, if the caller has the role for its key.
-    pub async fn call(&self, request: Request, call: &Call) -> Result<Reply, Denied> {
+    pub async fn call(&self, request: Request, call: &Call) -> Result<TracedReply, Denied> {
         call.caller()?.check_request(&request)?;
         Ok(self.serve(request, call).await)
     }
 
     /// If the inbox is full, the reply is `Overloaded` at once.
-    async fn serve(&self, request: Request, call: &Call) -> Reply {
+    async fn serve(&self, request: Request, call: &Call) -> TracedReply {
         let write = !request.operation.is_read();
         if write {
             look_at_connections().await;
@@ -141,19 +145,11 @@ impl NodeHandle {
         call.waits_for_the_node();
         let reply = answered.await;
         call.waits_for_the_client();
-        reply.unwrap_or(Reply::Failed(Failure::Disconnected { maybe_done: write }))
+        reply.unwrap_or(Reply::Failed(Failure::Disconnected { maybe_done: write }).into())
     }
 
-    /// Serves the request for a page, which counts as a body until it is dropped.
-    pub async fn scan(
-        &self,
-        request: Request,
-        call: &Call,
-    ) -> Result<Result<Page, Failure>, Denied> {
-        Ok(self.page(self.call(request, call).await?, call))
-    }
-
-    fn page(&self, mut reply: Reply, call: &Call) -> Result<Page, Failure> {
+    /// The page in the reply to a scan. It counts as a body until it is dropped.
+    pub fn page(&self, mut reply: Reply, call: &Call) -> Result<Page, Failure> {
         if let Reply::Read(answer) = &mut reply {
             for packed in answer.values.iter_mut().map(|it| &mut it.payload.value) {
                 call.has_body(packed.len());
@@ -167,14 +163,26 @@ impl NodeHandle {
     pub async fn report(&self) -> Option<Box<Report>> {
         let (reply, answered) = oneshot::channel();
         self.inbox.send(Inbound::Status(reply)).await.ok()?;
-        answered.await.ok()
+        let mut report = answered.await.ok()?;
+        report.warnings.extend(self.security.warnings().into_iter().chain(self.storage.warnings()));
+        Some(report)
     }
 
-    /// Why a readiness probe fails. None: it succeeds.
-    pub async fn probe(&self) -> Option<&'static str> {
+    /// The slow log, with all its keys. Empty while the node is stopping.
+    pub async fn slow_requests(&self) -> Vec<Trace> {
+        let (reply, answered) = oneshot::channel();
+        let _ = self.inbox.send(Inbound::SlowLog(reply)).await;
+        answered.await.unwrap_or_default()
+    }
+
+    /// Why a health probe fails. None: it succeeds.
+    pub async fn probe(
+        &self,
+        why_not: fn(&Shared) -> Option<&'static str>,
+    ) -> Option<&'static str> {
         // A driver that is stuck cannot say so.
         const STUCK: Duration = Duration::from_secs(2);
-        match self.shared.why_not_ready() {
+        match why_not(&self.shared) {
             None => match tokio::time::timeout(STUCK, self.report()).await {
                 Ok(report) => report.and_then(|it| crate::factor::why_no_local_level(self, &it)),
                 Err(_) => Some("too busy to answer, or its disk hangs"),
@@ -259,6 +267,20 @@ impl NodeHandle {
     }
 }
 
+/// Warns if so. Only `lsm` would read that way.
+fn has_blocking_reads(config: &NodeSetup) -> bool {
+    let file = std::fs::File::open(config.data.join(super::identity::FILE));
+    let blocks = matches!(config.cluster.engine, quorate_config::EngineConfig::Lsm(_))
+        && file.is_ok_and(|it| quorate_platform::refuses_cached_reads(&it));
+    if blocks {
+        tracing::warn!(
+            "the file system of the data folder refuses non-blocking reads, as overlayfs does. \
+             Reads that miss the engine's cache cost over twice the CPU; use a volume"
+        );
+    }
+    blocks
+}
+
 fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
     if let Some(what) = status.outdated {
         return Some(format!("is outdated: {what}"));
@@ -313,6 +335,6 @@ async fn look_at_connections() {
     let _ = tokio::spawn(tokio::task::yield_now()).await;
 }
 
-fn overloaded(what: &str) -> Reply {
-    Reply::Failed(Failure::Overloaded { what: what.to_string() })
+fn overloaded(what: &str) -> TracedReply {
+    Reply::Failed(Failure::Overloaded { what: what.to_string() }).into()
 }

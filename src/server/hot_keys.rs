@@ -17,6 +17,9 @@ const ONE_IN: u64 = 13;
 /// After so many samples the old ones count half.
 const PERIOD: u64 = 10_000;
 
+/// So they do after this time, if requests are few.
+const PERIOD_US: u64 = 60_000_000;
+
 /// A key with a smaller share of the requests is not hot.
 const HOT: f64 = 0.01;
 
@@ -29,6 +32,7 @@ pub struct HotKeys {
     samples: u64,
     /// Requests until the next sample.
     gap: u64,
+    aged_us: u64,
 }
 
 struct Counter {
@@ -47,10 +51,7 @@ impl HotKeys {
         self.gap = xxh3_64(&self.samples.to_le_bytes()) % (2 * ONE_IN - 1);
         self.samples += 1;
         if self.samples > PERIOD {
-            self.samples /= 2;
-            for counter in &mut self.counters {
-                (counter.count, counter.excess) = (counter.count / 2, counter.excess / 2);
-            }
+            self.halve();
         }
         // It may be longer than any key that is allowed.
         let key = &key[..key.len().min(1_024)];
@@ -66,6 +67,21 @@ impl HotKeys {
         // A copy: the key is a part of a batch that must not stay in memory.
         let key = Bytes::copy_from_slice(key);
         self.counters.push(Counter { key, count: excess + 1, excess });
+    }
+
+    /// An idle node must not report what was hot long ago.
+    pub fn age(&mut self, now_us: u64) {
+        if now_us >= self.aged_us + PERIOD_US {
+            self.aged_us = now_us;
+            self.halve();
+        }
+    }
+
+    fn halve(&mut self) {
+        self.samples /= 2;
+        for counter in &mut self.counters {
+            (counter.count, counter.excess) = (counter.count / 2, counter.excess / 2);
+        }
     }
 
     /// The hottest keys with their least share of the latest requests, the hottest first.

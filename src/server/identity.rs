@@ -39,7 +39,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 /// The folder of the engine's files within the data folder.
 pub const ENGINE: &str = "engine";
-const FILE: &str = "identity.json";
+pub(crate) const FILE: &str = "identity.json";
 const CHECKSUM: &str = "checksum";
 const LOCK: &str = "identity.lock";
 /// Keeps room for the members of a new epoch, in case the disk is full by then.

@@ -11,9 +11,11 @@ use quorate_api::cluster::{Agreement, InactiveFeature};
 use quorate_api::jobs::{Cost, Job, Progress};
 use quorate_api::keyspace::Keyspace;
 use quorate_api::order::Order;
+use quorate_api::trace::{Trace, Tracing};
 use quorate_api::{Reply, Request};
 use quorate_protocol::topology::{ClusterState, TopologyChange};
 use quorate_protocol::{Input, Status, Ticket};
+use quorate_wire::TracedReply;
 use quorate_wire::frame::{Frame, Frames};
 use std::io;
 use std::sync::Arc;
@@ -35,6 +37,7 @@ pub enum Inbound {
         caller: Arc<Caller>,
         stream: Stream,
         frames: Frames,
+        tracing: Tracing,
     },
     /// A Redis client has connected.
     Redis(Box<crate::redis::Connection>),
@@ -58,7 +61,7 @@ pub enum Inbound {
         request: Request,
         /// When its head was read, on the monotonic clock.
         begun_us: u64,
-        reply: oneshot::Sender<Reply>,
+        reply: oneshot::Sender<TracedReply>,
     },
     Loaded {
         ticket: Ticket,
@@ -93,6 +96,7 @@ pub enum Inbound {
     /// Goes to the node as it is.
     Input(Input),
     Status(oneshot::Sender<Box<Report>>),
+    SlowLog(oneshot::Sender<Vec<Trace>>),
     /// Tell clients to go to other nodes.
     Stopping,
     /// Take no more requests of clients, and answer when every one has its reply.

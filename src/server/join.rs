@@ -427,7 +427,9 @@ async fn answer_health(security: Arc<Security>, tcp: TcpStream) -> std::io::Resu
     let read = stream.read(&mut head).await?;
     let (status, why) = match String::from_utf8_lossy(&head[..read]).split([' ', '?']).nth(1) {
         Some("/health/live") => ("200 OK", "live\n"),
-        Some("/health/ready") => ("503 Service Unavailable", "joining or migrating; see its log\n"),
+        Some("/health/ready" | "/health/serving") => {
+            ("503 Service Unavailable", "joining or migrating; see its log\n")
+        }
         _ => return Ok(()),
     };
     let fields = format!("connection: close\r\ncontent-length: {}", why.len());

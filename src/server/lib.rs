@@ -78,6 +78,7 @@ mod redis;
 mod security;
 mod sessions;
 mod shared;
+mod slow_log;
 mod socket;
 mod space;
 mod start;

@@ -4,6 +4,7 @@
 //! together with the engine's counters, and writes them out.
 
 mod centers;
+mod health;
 mod jobs;
 
 use super::inbox::Report;
@@ -53,6 +54,9 @@ pub struct DriverStats {
     pub redis: crate::redis::Stats,
     /// Requests that have no reply yet.
     pub waiting: u64,
+    pub slow_requests: u64,
+    /// By [`crate::storage::Access`].
+    pub storage_durations: [Histogram; 2],
     /// The hottest keys, and their shares of the latest requests.
     pub hot_keys: Vec<(Bytes, f64)>,
 }
@@ -84,6 +88,9 @@ pub struct Snapshot {
     pub engine: Stats,
     pub process: Process,
     pub ready: bool,
+    pub serving: bool,
+    pub has_blocking_reads: bool,
+    pub credentials: crate::security::Status,
 }
 
 impl Snapshot {
@@ -96,6 +103,7 @@ impl Snapshot {
         peers(&mut registry, &self.report);
         centers::register(&mut registry, &self.report);
         jobs::register(&mut registry, &self.report);
+        health::register(&mut registry, self);
         engine(&mut registry, &self.engine);
         process(&mut registry, &self.process);
         let labels = vec![

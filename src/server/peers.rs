@@ -43,7 +43,7 @@ use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 /// What may wait for one peer, besides heartbeats, gossip and the room of small messages.
-const OUTBOX_BYTES: usize = 32 << 20;
+pub const OUTBOX_BYTES: usize = 32 << 20;
 
 /// If a peer has had no connection for this long, all messages that wait for it are dropped.
 const STALE_US: u64 = 1_000_000;
@@ -73,6 +73,8 @@ pub struct LinkContext {
     pub faults: Option<Arc<Faults>>,
     /// Seeds the jitter between attempts.
     pub seed: u64,
+    /// The size of each send queue.
+    pub outbox_bytes: usize,
     pub inbox: Sender,
     pub ended: CancellationToken,
     pub security: Arc<crate::Security>,
@@ -216,6 +218,7 @@ impl Peers {
 
     /// Queues a message for `to`. Drops it if the outbox is full.
     pub fn send(&mut self, to: NodeId, message: Message) {
+        let most = self.context.outbox_bytes;
         let Some(link) = self.link(to) else { return };
         if let Some(faulty) = &mut link.faulty
             && !faulty.is_clear()
@@ -224,7 +227,7 @@ impl Peers {
         }
         match message.class() {
             Class::Control => link.outbox.push_urgent(&message),
-            _ if !has_room(link.outbox.bytes(), OUTBOX_BYTES, message.data_bytes()) => {
+            _ if !has_room(link.outbox.bytes(), most, message.data_bytes()) => {
                 self.known.entry(to).or_default().dropped += 1;
                 // Otherwise the read would keep its place until its deadline.
                 if let Message::Found { id, record: Some(_) } | Message::Listed { id, .. } = message

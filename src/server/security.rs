@@ -1,25 +1,62 @@
 //! A node's certificates and users, which can be replaced while it runs.
 
+mod watcher;
+
+pub(crate) use watcher::watch;
+
 use arc_swap::ArcSwap;
+use parking_lot::Mutex;
 use quorate_config::{NodeConfig, Tls, TlsMode};
-use quorate_security::{Acceptor, Connector, Credentials, SecurityError, Subject, Users};
+use quorate_security::{
+    Acceptor, Connector, Credentials, SecurityError, Subject, Timestamp, Users,
+};
 use quorate_strategies::NodeId;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+
+/// A node warns so long before a certificate expires. Tools that renew one of 90 days after two
+/// thirds of its life stay clear of that.
+const WARNING_DAYS: u16 = 21;
 
 /// The contents of the files that `cluster.tls` and `cluster.users` name.
 #[derive(Default)]
 pub struct Security {
     tls: Option<(NodeId, Tls)>,
     users: Option<PathBuf>,
-    loaded: ArcSwap<Loaded>,
+    loaded_tls: ArcSwap<LoadedTls>,
+    loaded_users: ArcSwap<Users>,
+    /// Held from reading files until their contents are in use, so that old ones never win.
+    reloading: Mutex<()>,
+    /// Why the present files of a part are not in use.
+    failures: Mutex<BTreeMap<Part, String>>,
+}
+
+/// Files that are replaced together.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Part {
+    Certificates,
+    Users,
 }
 
 #[derive(Default)]
-struct Loaded {
+struct LoadedTls {
     acceptor: Acceptor,
     connector: Connector,
-    users: Users,
+    expiries: Vec<Expiry>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Expiry {
+    /// `node` or `ca`.
+    pub of: &'static str,
+    pub time: Timestamp,
+}
+
+/// For the metrics.
+pub(crate) struct Status {
+    pub expiries: Vec<Expiry>,
+    pub failures: Vec<String>,
 }
 
 impl Security {
@@ -34,27 +71,59 @@ impl Security {
         Ok(Arc::new(security))
     }
 
-    /// Reads the same files again. Certificates apply to new connections, and users to every
-    /// following request.
+    /// Reads the same files again, as a running node does by itself when they change. Certificates
+    /// apply to new connections, and users to every following request.
     ///
     /// # Errors
     /// As for [`Security::load`]. Nothing changes then.
     pub fn reload(&self) -> Result<(), SecurityError> {
-        let mut loaded = Loaded::default();
-        if let Some((id, tls)) = &self.tls {
-            let [ca, chain, key] = [&tls.ca, &tls.certificate, &tls.key].map(|it| expand(it, *id));
-            let own = Credentials::load(&ca)?.with_certificate(&chain, &key)?;
-            own.verify(&Subject::Node(*id)).map_err(|it| SecurityError::at(chain.display(), it))?;
-            loaded.acceptor = Acceptor::new(&own)?;
-            if tls.mode != TlsMode::Allow {
-                loaded.connector = Connector::new(&own)?;
-            }
-        }
-        if let Some(path) = &self.users {
-            loaded.users = Users::load(path)?;
-        }
-        self.loaded.store(Arc::new(loaded));
+        let _turn = self.reloading.lock();
+        let (tls, users) = (self.read_tls()?, self.read_users()?);
+        self.loaded_tls.store(Arc::new(tls));
+        self.loaded_users.store(Arc::new(users));
+        self.failures.lock().clear();
         Ok(())
+    }
+
+    fn read_tls(&self) -> Result<LoadedTls, SecurityError> {
+        let Some((id, tls)) = &self.tls else { return Ok(LoadedTls::default()) };
+        let [ca, chain, key] = tls_files(*id, tls);
+        let own = Credentials::load(&ca)?.with_certificate(&chain, &key)?;
+        own.verify(&Subject::Node(*id)).map_err(|it| SecurityError::at(chain.display(), it))?;
+        let connects = tls.mode != TlsMode::Allow;
+        let times = [("node", own.certificate_expiry()), ("ca", own.ca_expiry())].into_iter();
+        Ok(LoadedTls {
+            acceptor: Acceptor::new(&own)?,
+            connector: if connects { Connector::new(&own)? } else { Connector::default() },
+            expiries: times.filter_map(|(of, time)| Some(Expiry { of, time: time? })).collect(),
+        })
+    }
+
+    fn read_users(&self) -> Result<Users, SecurityError> {
+        self.users.as_deref().map_or(Ok(Users::default()), Users::load)
+    }
+
+    /// Certificates that expire soon, and changed files that cannot be used. Each is a sentence
+    /// about the node, without its subject.
+    pub fn warnings(&self) -> Vec<String> {
+        let failures = self.status().failures.into_iter();
+        let failures = failures.map(|why| format!("keeps its previous credentials: {why}"));
+        self.expiry_warnings(Timestamp::now()).into_iter().chain(failures).collect()
+    }
+
+    fn expiry_warnings(&self, now: Timestamp) -> Vec<String> {
+        let warning = |Expiry { of, time }: &Expiry| {
+            let what = if *of == "ca" { "a CA certificate" } else { "a certificate" };
+            let verb = if *time < now { "expired" } else { "expires" };
+            let is_soon = *time < now.after_days(WARNING_DAYS);
+            is_soon.then(|| format!("has {what} that {verb} at {time}; see docs/security.md"))
+        };
+        self.loaded_tls.load().expiries.iter().filter_map(warning).collect()
+    }
+
+    pub(crate) fn status(&self) -> Status {
+        let failures = self.failures.lock().values().cloned().collect();
+        Status { expiries: self.loaded_tls.load().expiries.clone(), failures }
     }
 
     /// Whether these are the files that `config` names.
@@ -65,11 +134,11 @@ impl Security {
 
     /// For connections to other nodes.
     pub(crate) fn connector(&self) -> Connector {
-        self.loaded.load().connector.clone()
+        self.loaded_tls.load().connector.clone()
     }
 
     pub(crate) fn acceptor(&self) -> Acceptor {
-        self.loaded.load().acceptor.clone()
+        self.loaded_tls.load().acceptor.clone()
     }
 
     pub(crate) fn has_tls(&self) -> bool {
@@ -85,8 +154,12 @@ impl Security {
     }
 
     pub(crate) fn with_users<T>(&self, read: impl FnOnce(&Users) -> T) -> T {
-        read(&self.loaded.load().users)
+        read(&self.loaded_users.load())
     }
+}
+
+fn tls_files(id: NodeId, tls: &Tls) -> [PathBuf; 3] {
+    [&tls.ca, &tls.certificate, &tls.key].map(|it| expand(it, id))
 }
 
 fn expand(path: &Path, id: NodeId) -> PathBuf {

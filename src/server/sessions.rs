@@ -5,16 +5,15 @@ use super::budget::{Memory, Permit, Room, Share};
 use super::inbox::SessionId;
 use super::outbox::Outbox;
 use super::socket::Socket;
+use quorate_api::trace::Tracing;
 use quorate_api::{Failure, Reply, Request};
+use quorate_wire::TracedReply;
 use quorate_wire::frame::{Batch, CLIENT_BODY_BYTES, Frame, Kind};
 use slab::Slab;
 use std::sync::Arc;
 
 /// If a client's unread replies exceed one such part of the memory budget, its requests wait.
 const UNREAD_PART: usize = 16;
-
-/// If they exceed one such part, the values that it has asked for are not kept for it.
-const REPLIES_PART: usize = 4;
 
 /// So many sessions keep their buffers for the next frames: up to a MiB each, which is not counted.
 const WITH_BUFFERS: SessionId = 128;
@@ -37,6 +36,7 @@ const ARRIVING_US: u64 = 200_000;
 struct Session {
     _permit: Permit,
     caller: Arc<Caller>,
+    tracing: Tracing,
     socket: Socket,
     outbox: Outbox,
     /// Requests that the node has not answered yet.
@@ -96,12 +96,13 @@ impl Sessions {
         self.open.vacant_key()
     }
 
-    pub fn open(&mut self, socket: Socket, _permit: Permit, caller: Arc<Caller>) {
+    pub fn open(&mut self, socket: Socket, _permit: Permit, caller: Arc<Caller>, tracing: Tracing) {
         let outbox = Outbox::new(Kind::Replies);
         let (outstanding, closing, broken, paused, quickest, late) = Default::default();
         let session = Session {
             _permit,
             caller,
+            tracing,
             socket,
             outbox,
             outstanding,
@@ -164,6 +165,10 @@ impl Sessions {
     pub fn authorize(&self, id: SessionId, request: Request) -> Result<Request, Failure> {
         self.open[id].caller.check_request(&request)?;
         Ok(request)
+    }
+
+    pub fn tracing(&self, id: SessionId) -> Tracing {
+        self.open.get(id).map_or(Tracing::Off, |session| session.tracing)
     }
 
     /// The next frame that was received.
@@ -283,14 +288,15 @@ impl Sessions {
 
     /// The reply to an expected request. Every request gets its reply, and what became of a write
     /// takes no space; but a client that does not read gets no more values.
-    pub fn reply(&mut self, id: SessionId, tag: u64, mut reply: Reply) {
+    pub fn reply(&mut self, id: SessionId, tag: u64, reply: impl Into<TracedReply>) {
+        let mut reply = reply.into();
         let Some(session) = self.open.get_mut(id) else { return };
         session.outstanding = session.outstanding.saturating_sub(1);
-        if matches!(reply, Reply::Read(_))
-            && session.outbox.bytes() > self.memory.limit / REPLIES_PART
+        if matches!(reply.reply, Reply::Read(_))
+            && !self.memory.takes_reply(Room::Sessions, session.outbox.bytes())
         {
             let what = "this client does not read its replies fast enough".to_string();
-            reply = Reply::Failed(Failure::Overloaded { what });
+            reply.reply = Reply::Failed(Failure::Overloaded { what });
         }
         let (is_first, before) = (session.outbox.is_empty(), session.bytes());
         if !session.broken {
@@ -353,6 +359,7 @@ mod tests {
             Socket::new(Stream::Unix(node), Frames::default()),
             Permit::default(),
             Caller::unrestricted(),
+            Tracing::Off,
         );
         (id, Socket::new(Stream::Unix(client), Frames::default()))
     }

@@ -32,6 +32,7 @@ pub struct Shared {
     /// Ends that wait early.
     released: CancellationToken,
     why_not_ready: Mutex<Option<&'static str>>,
+    why_not_serving: Mutex<Option<&'static str>>,
     stopping: AtomicBool,
 }
 
@@ -47,6 +48,7 @@ impl Shared {
             faults,
             open: SetOnce::new(),
             why_not_ready: Mutex::new(Some(STARTING)),
+            why_not_serving: Mutex::new(Some(STARTING)),
             stopping: AtomicBool::new(false),
         }
     }
@@ -129,6 +131,15 @@ impl Shared {
             Some(why) if self.is_open() => tracing::warn!("not ready: {why}"),
             Some(_) => {}
         }
+    }
+
+    pub fn set_serving(&self, why_not: Option<&'static str>) {
+        *self.why_not_serving.lock() = why_not;
+    }
+
+    /// None: load balancers should send requests here, though some keys may lack their quorum.
+    pub fn why_not_serving(&self) -> Option<&'static str> {
+        if self.is_stopping() { Some("stopping") } else { *self.why_not_serving.lock() }
     }
 
     pub fn set_stopping(&self) {

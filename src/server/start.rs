@@ -16,7 +16,7 @@ use super::keyspaces::KeyspaceService;
 use super::layout::{Layout, fingerprint};
 use super::listener::{self, Listener};
 use super::origin;
-use super::peers::{LinkContext, Peers};
+use super::peers::{LinkContext, OUTBOX_BYTES, Peers};
 use super::shared::Shared;
 use super::space::watch_space;
 use super::storage::{Commits, Storage};
@@ -182,6 +182,7 @@ pub fn run_setup(
     };
     let runtime = builder.enable_all().build().map_err(ServeError::Threads)?;
     let result = runtime.block_on(async {
+        tokio::spawn(super::security::watch(Arc::clone(&security)));
         // A node that joins may have to wait for the others.
         let running = tokio::select! {
             running = Running::start(config, options, security) => running?,
@@ -369,6 +370,7 @@ impl Running {
             clocks,
             faults,
             seed: boot.actor,
+            outbox_bytes: config.cluster.limits.queue_bytes(OUTBOX_BYTES),
             inbox: inbox.clone(),
             ended: ended.clone(),
             security: Arc::clone(&security),
@@ -387,7 +389,7 @@ impl Running {
             identity: Arc::clone(&identity),
             state: State::new(effects, Arc::clone(&memory)),
         };
-        driver.state.file = Some(config.clone().into());
+        driver.configure(&config);
         let node =
             Arc::new(NodeHandle::new(&inbox, &shared, config, clocks, &storage, security, memory));
         if seeks {

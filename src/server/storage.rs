@@ -11,10 +11,12 @@
 //! fsync, the next batch grows. The replica bounds how many bytes may wait. Once a round has loaded
 //! many bytes, the readers also get the records that are in memory.
 
+mod durations;
 mod loads;
 mod scanner;
 mod watchdog;
 
+pub use durations::Access;
 pub use loads::Range;
 pub use scanner::BackgroundScan;
 pub use watchdog::HANGS;
@@ -22,9 +24,10 @@ pub use watchdog::HANGS;
 use super::clocks::Clocks;
 use super::inbox::{Inbound, Sender};
 use bytes::{Bytes, BytesMut};
+use durations::Durations;
 use loads::{Loads, Read, large_bytes};
 use parking_lot::{Condvar, Mutex};
-use quorate_config::{EngineConfig, SyncPolicy};
+use quorate_config::{EngineConfig, NodeSetup, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED, needs_sync};
 use quorate_protocol::{Input, Ticket};
@@ -91,6 +94,7 @@ pub struct Storage {
     /// Of saves that are queued or being committed.
     waiting_bytes: AtomicUsize,
     clocks: Clocks,
+    pub durations: Durations,
     /// Since the last slow one.
     quick_commits: AtomicU32,
     distrusted_until_us: AtomicU64,
@@ -246,6 +250,7 @@ impl Storage {
             background_scans: Queue::default(),
             waiting_bytes: AtomicUsize::new(0),
             clocks,
+            durations: Durations::default(),
             quick_commits: AtomicU32::new(0),
             distrusted_until_us: AtomicU64::new(0),
             watchdogs: Default::default(),
@@ -271,6 +276,19 @@ impl Storage {
         threads.push(scanner::spawn(Arc::clone(&storage), inbox.for_readers())?);
         *storage.threads.lock() = threads;
         Ok(storage)
+    }
+
+    /// Applies the settings that are not those of the engine.
+    pub fn configure(&self, config: &NodeSetup) {
+        let most = config.cluster.limits.queue_bytes(loads::UNTAKEN_BYTES);
+        self.loads.state.lock().work.most_untaken_bytes = Some(most);
+        let slow_us = u64::from(config.extras.cluster.timing.slow_ms) * 1_000;
+        self.durations.slow_us.store(slow_us, Relaxed);
+    }
+
+    /// Each is a sentence about this node, without its subject.
+    pub fn warnings(&self) -> impl Iterator<Item = String> {
+        self.durations.warnings(self.clocks.true_us())
     }
 
     pub fn engine(&self) -> &dyn Engine {
@@ -360,6 +378,7 @@ impl Storage {
         let sync = writes.iter().any(must_sync).then_some(SyncPolicy::Always);
         let result = self.engine.commit_with(writes, sync).map_err(|error| error.to_string());
         let took_us = self.clocks.true_us() - begun_us;
+        self.durations.record(Access::Commit, begun_us, begun_us + took_us);
         if took_us > STALL_US {
             self.distrusted_until_us.store(begun_us + 100 * took_us.min(1_000_000), Relaxed);
         }
@@ -407,7 +426,9 @@ impl Storage {
                     Inbound::Input(Input::Skipped { ticket })
                 }
                 Read::Record { key, .. } => {
+                    let begun_us = self.clocks.true_us();
                     let result = watchdog.watch(&self.clocks, || self.engine.get(&key));
+                    self.durations.record(Access::Read, begun_us, self.clocks.true_us());
                     let result = result.map_err(|error| self.report(error));
                     if let Some(bytes) = large_bytes(&result) {
                         self.loads.state.lock().work.found_large(key, bytes);

@@ -199,6 +199,7 @@ fn driver_with(engine: Arc<dyn Engine>, timing: &str) -> (Driver, inbox::Sender,
         clocks,
         faults,
         seed,
+        outbox_bytes: crate::peers::OUTBOX_BYTES,
         inbox,
         ended,
         security: Arc::default(),
@@ -222,7 +223,11 @@ fn driver_with(engine: Arc<dyn Engine>, timing: &str) -> (Driver, inbox::Sender,
     (driver, sender, storage)
 }
 
-async fn put(inbox: &inbox::Sender, key: usize, value: &Bytes) -> oneshot::Receiver<Reply> {
+async fn put(
+    inbox: &inbox::Sender,
+    key: usize,
+    value: &Bytes,
+) -> oneshot::Receiver<quorate_wire::TracedReply> {
     let value = value.clone();
     let operation = Operation::Put { value, content_type: Bytes::new(), flags: 0, ttl_ms: None };
     let key = Bytes::from(key.to_string());
@@ -245,18 +250,18 @@ async fn writes_are_refused_before_too_much_waits_for_the_disk() {
         answers.push(put(&inbox, key, &value).await);
     }
     // The last one is answered at once.
-    let last = answers.pop().unwrap().await.unwrap();
+    let last = answers.pop().unwrap().await.unwrap().reply;
     assert!(matches!(last, Reply::Failed(Failure::Overloaded { .. })), "{last:?}");
     drop(go);
     let mut done = 0;
     for answer in answers {
-        match answer.await.unwrap() {
+        match answer.await.unwrap().reply {
             Reply::Written { .. } => done += 1,
             other => assert!(matches!(other, Reply::Failed(Failure::Overloaded { .. }))),
         }
     }
     assert_eq!(done, most);
-    let later = put(&inbox, 0, &value).await.await.unwrap();
+    let later = put(&inbox, 0, &value).await.await.unwrap().reply;
     assert!(matches!(later, Reply::Written { .. }), "{later:?}");
     assert!(inbox.send(Inbound::End).await.is_ok());
     running.await.unwrap().unwrap();
@@ -270,7 +275,15 @@ fn connect(inbox: &inbox::Sender) -> UnixStream {
     let stream = Stream::Unix(mio::net::UnixStream::from_std(node));
     let (frames, permit) = Default::default();
     let caller = crate::access::Caller::unrestricted();
-    inbox.blocking_send(Inbound::Client { stream, frames, permit, caller }).unwrap();
+    inbox
+        .blocking_send(Inbound::Client {
+            stream,
+            frames,
+            permit,
+            caller,
+            tracing: Default::default(),
+        })
+        .unwrap();
     own
 }
 
@@ -368,7 +381,7 @@ async fn each_write_of_a_round_gets_the_time_at_which_it_was_taken() {
     let running = thread::spawn(move || driver.run());
     let (lww, mut times_us) = (Choice::<Conflict>::default().build(), Vec::new());
     for answer in answers {
-        let Ok(Reply::Written { context, .. }) = answer.await else { panic!("not written") };
+        let Reply::Written { context, .. } = answer.await.unwrap().reply else { panic!("failed") };
         times_us.push(lww.latest(&context) >> LOGICAL_BITS);
     }
     assert!(times_us[0] < times_us[199], "{times_us:?}");
@@ -422,9 +435,9 @@ async fn reads_do_not_take_the_room_of_writes() {
     }
     let written = put(&inbox, 1, &Bytes::new()).await;
     let running = thread::spawn(move || driver.run());
-    assert!(matches!(written.await, Ok(Reply::Written { .. })));
+    assert!(matches!(written.await.unwrap().reply, Reply::Written { .. }));
     for answer in answers {
-        assert!(matches!(answer.await, Ok(Reply::Read(_))));
+        assert!(matches!(answer.await.unwrap().reply, Reply::Read(_)));
     }
     inbox.send(Inbound::End).await.unwrap();
     running.join().unwrap().unwrap();
@@ -447,9 +460,9 @@ async fn few_bytes_of_writes_may_wait_for_longer_than_usual() {
         answers.push(answered);
     }
     let running = thread::spawn(move || driver.run());
-    assert!(matches!(answers.pop().unwrap().await, Ok(Reply::Failed(_))));
+    assert!(matches!(answers.pop().unwrap().await.unwrap().reply, Reply::Failed(_)));
     drop(go);
-    assert!(matches!(answers.swap_remove(0).await, Ok(Reply::Written { .. })));
+    assert!(matches!(answers.swap_remove(0).await.unwrap().reply, Reply::Written { .. }));
     inbox.send(Inbound::End).await.unwrap();
     running.join().unwrap().unwrap();
     storage.stop();
@@ -473,7 +486,7 @@ async fn equal_reads_of_a_large_value_take_several_rounds_and_all_get_it() {
         inbox.send(call).await.unwrap();
     }
     for answer in answers {
-        assert!(matches!(answer.await, Ok(Reply::Read(_))));
+        assert!(matches!(answer.await.unwrap().reply, Reply::Read(_)));
     }
     let (reply, status) = oneshot::channel();
     inbox.send(Inbound::Status(reply)).await.unwrap();

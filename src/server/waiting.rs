@@ -9,13 +9,18 @@
 
 use super::inbox::SessionId;
 use bytes::Bytes;
+use quorate_api::trace::Step;
 use quorate_api::{Operation, Reply, Request};
 use quorate_protocol::ClientTag;
+use quorate_wire::TracedReply;
 use tokio::sync::oneshot;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// So many different reads can be joined at a time.
 const JOINABLE: usize = 32;
+
+/// So many steps of a request are kept: the first ones and the latest.
+const STEPS: usize = 64;
 
 /// Where a reply goes.
 pub enum Waiter {
@@ -24,6 +29,8 @@ pub enum Waiter {
     /// A Redis command.
     Redis(crate::redis::Ticket),
     /// A single call.
+    Call(oneshot::Sender<TracedReply>),
+    /// An operator's order.
     Once(oneshot::Sender<Reply>),
 }
 
@@ -74,6 +81,8 @@ pub fn fields(request: &mut Request) -> impl Iterator<Item = &mut Bytes> {
 pub struct Pending {
     pub waiter: Waiter,
     pub kind: Kind,
+    /// For a scan, its prefix.
+    pub key: Bytes,
     /// Of the key, value and context of a write.
     pub bytes: usize,
     /// Monotonic time at which the request was taken.
@@ -95,6 +104,7 @@ struct Slot {
     follower: Option<(ClientTag, Request)>,
     uses: u32,
     pending: Option<Pending>,
+    steps: Vec<Step>,
 }
 
 impl Waiting {
@@ -108,6 +118,8 @@ impl Waiting {
         slot.uses = slot.uses.wrapping_add(1);
         self.bytes += pending.bytes;
         (slot.pending, slot.follower) = (Some(pending), None);
+        slot.steps.clear();
+        slot.steps.shrink_to(STEPS / 8);
         (u64::from(slot.uses) << 32) | u64::from(index)
     }
 
@@ -149,6 +161,21 @@ impl Waiting {
         Some(pending)
     }
 
+    /// Keeps a step of a request that still waits.
+    pub fn note(&mut self, tag: ClientTag, step: Step) {
+        let slot = self.slots.get_mut(tag as u32 as usize);
+        let Some(slot) = slot.filter(|it| it.uses == (tag >> 32) as u32) else { return };
+        if slot.steps.len() == STEPS {
+            slot.steps.remove(STEPS / 4);
+        }
+        slot.steps.push(step);
+    }
+
+    /// Those of a request, until its slot is used again.
+    pub fn steps(&self, tag: ClientTag) -> &[Step] {
+        &self.slots[tag as u32 as usize].steps
+    }
+
     /// Of all writes that wait.
     pub fn bytes(&self) -> usize {
         self.bytes
@@ -170,7 +197,7 @@ mod tests {
 
     fn pending(tag: u64) -> Pending {
         let waiter = Waiter::Session { session: 1, tag };
-        Pending { waiter, kind: Kind::Put, bytes: 10, since_us: 0 }
+        Pending { waiter, kind: Kind::Put, key: Bytes::new(), bytes: 10, since_us: 0 }
     }
 
     #[test]

@@ -37,6 +37,7 @@ mod scans;
 mod tables;
 #[cfg(test)]
 mod tests;
+mod traces;
 
 pub use bounded::{BATCH_REQUESTS, Bounded};
 pub use codec::{Codec, Input};
@@ -44,6 +45,7 @@ pub use convert::{Malformed, decode_reply, decode_request, encode_reply, encode_
 pub use generated::*;
 pub use scans::{decode_scan, encode_page};
 pub use tables::{Ask, Told};
+pub use traces::TracedReply;
 
 /// `proto/quorate.proto` as an encoded `FileDescriptorSet`, for gRPC reflection.
 pub const FILE_DESCRIPTOR_SET: &[u8] = include_bytes!("descriptor.bin");

@@ -1,6 +1,7 @@
 //! Clusters of node processes for tests. They use reserved ports, and stop when dropped.
 //! A test fails if a node exits unasked, and a failed test prints the logs of its nodes.
 
+mod commands;
 pub mod experiment;
 pub mod http;
 pub mod load;

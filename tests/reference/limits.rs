@@ -94,7 +94,8 @@ fn limits_are_current() {
     });
     let intro = "These limits are compiled in. Key size, value size and other configurable limits \
                  are under [`cluster.limits`](node.md#clusterlimits). [Overload](../overload.md) \
-                 describes what happens when a queue is full.";
+                 describes what happens when a queue is full. A node's queues for writes, for the \
+                 disk and for peers also hold no more than a quarter of `limits.buffer_mib`.";
     let table = table(["Limit", "Maximum", "Source"], rows);
     publish("limits", "Limits", &format!("{intro}\n\n{table}"));
 }

@@ -23,7 +23,7 @@ use crate::audit::Balance;
 use crate::step_context::StepContext;
 use quorate_api::room::{SIZE_CLASSES, change_bytes, has_room, size_class};
 use quorate_api::{Failure, Level, Message, Refused, RequestId};
-use quorate_config::REPLICAS_MAX;
+use quorate_config::{Limits, REPLICAS_MAX};
 use quorate_strategies::KeyHash;
 use quorate_strategies::conflict::Change;
 use std::collections::{BTreeMap, HashMap};
@@ -55,6 +55,7 @@ pub(super) struct Admission {
     /// The bytes of large records that each request holds, and their sum.
     held: BTreeMap<RequestId, usize>,
     held_bytes: usize,
+    most_held_bytes: usize,
     /// The last record has found no room; and when that was last told.
     was_short: bool,
     told_us: u64,
@@ -85,11 +86,20 @@ pub(super) struct Admitted {
 }
 
 impl Admission {
-    pub fn new(seed: u64) -> Self {
+    pub fn new(seed: u64, limits: &Limits) -> Self {
         let requests = HashMap::with_hasher(KeyHash::seeded(seed));
         let (mut queues, held): ([Queue; 1 + LEVELS], _) = Default::default();
         queues[PAXOS].is_of_paxos = true;
-        Admission { queues, second: 0, requests, held, held_bytes: 0, was_short: false, told_us: 0 }
+        Admission {
+            queues,
+            second: 0,
+            requests,
+            held,
+            held_bytes: 0,
+            most_held_bytes: limits.queue_bytes(HELD_BYTES),
+            was_short: false,
+            told_us: 0,
+        }
     }
 
     /// Counts a request for a key, and refuses it above the rate limit.
@@ -153,7 +163,7 @@ impl Admission {
         let bytes = answer.data_bytes();
         if bytes >= LARGE_BYTES {
             // Those that hold something may go further, so that they can end.
-            let most = if self.held.contains_key(&id) { HELD_BYTES } else { HELD_BYTES / 2 };
+            let most = self.most_held_bytes / if self.held.contains_key(&id) { 1 } else { 2 };
             if !has_room(self.held_bytes, most, bytes) {
                 self.was_short = true;
                 let is_read = matches!(answer, Message::Found { .. } | Message::Listed { .. });
@@ -181,7 +191,7 @@ impl Admission {
 
     /// Whether a request holds a large record while room gets scarce.
     pub fn crowds(&self, id: RequestId) -> bool {
-        self.held_bytes > HELD_BYTES / 4 && self.held.contains_key(&id)
+        self.held_bytes > self.most_held_bytes / 4 && self.held.contains_key(&id)
     }
 
     /// Compares its counts with the writes that wait, and with the requests that exist.

@@ -32,6 +32,7 @@ mod pending;
 mod proposal;
 mod purpose;
 mod read;
+mod recorder;
 mod recount;
 mod register;
 mod request;
@@ -62,6 +63,7 @@ use pending::{ClientRequest, FollowUp, Kind, Pending, conclude};
 use proposal::Proposal;
 use purpose::Purpose;
 use read::Read;
+use recorder::Recorder;
 use register::Action;
 pub(crate) use request::sets_expiry;
 use scan::Scan;
@@ -100,6 +102,7 @@ pub(super) struct Coordinator {
     anti_entropy: AntiEntropy,
     collection: Collection,
     pub stand_ins: StandIns,
+    pub recorder: Recorder,
     /// Used by `sweep` alone. It is stored here to reuse its memory.
     due: Vec<RequestId>,
 }
@@ -111,12 +114,12 @@ impl Coordinator {
         now_us: u64,
         sequence: u64,
         members: impl IntoIterator<Item = NodeId>,
-        timing: &quorate_config::Timing,
+        settings: &crate::Settings,
     ) -> Self {
         Coordinator {
             pending: Table::new(sequence),
-            wheel: Wheel::new(now_us, timing),
-            admission: Admission::new(sequence),
+            wheel: Wheel::new(now_us, &settings.timing),
+            admission: Admission::new(sequence, &settings.limits),
             sweep_at_us: None,
             reads: 0,
             writes: 0,
@@ -128,6 +131,7 @@ impl Coordinator {
             anti_entropy: AntiEntropy::new(sequence),
             collection: Collection::default(),
             stand_ins: StandIns::default(),
+            recorder: Recorder::default(),
             due: Vec::new(),
         }
     }
@@ -273,8 +277,13 @@ impl Coordinator {
         if id == UNTRACKED {
             return;
         }
-        let is_pending = self.pending.contains(id);
-        let held = if is_pending { self.admission.hold(id, message) } else { Some(message) };
+        let held = match self.pending.get_mut(id) {
+            Some(pending) => {
+                self.recorder.heard(ctx.now.mono_us, pending, from, &message);
+                self.admission.hold(id, message)
+            }
+            None => Some(message),
+        };
         if self.admission.is_newly_short(ctx.now.mono_us) {
             self.hurry(ctx);
         }
@@ -394,7 +403,11 @@ impl Coordinator {
             return;
         };
         let waited = pending.is_waiting();
+        let mark = self.recorder.mark(ctx, pending);
         change(pending, ctx);
+        if let Some(mark) = mark {
+            self.recorder.sent(ctx, pending, &mark);
+        }
         let follow_up = pending.take_follow_up();
         let settled = waited && !pending.is_waiting();
         let (mut ended, mut completion) = (None, None);

@@ -2,6 +2,7 @@
 
 use super::gather::Completion;
 use super::proposal::Proposal;
+use super::purpose::Purpose;
 use super::read::Read;
 use super::scan::Scan;
 use super::write::Write;
@@ -122,6 +123,19 @@ impl Pending {
             Pending::Proposal(proposal) => proposal.is_waiting(),
             Pending::Scan(scan) => scan.is_waiting(),
         }
+    }
+
+    /// None: a job has begun it, or its client has the reply.
+    #[inline]
+    pub fn waiting_client(&self) -> Option<ClientTag> {
+        let (tag, purpose) = match self {
+            Pending::Read(read) => (read.client.tag, read.purpose()),
+            Pending::Write(write) => (write.client.tag, Purpose::Reply),
+            Pending::Proposal(proposal) => (proposal.client.tag, proposal.purpose),
+            Pending::Scan(scan) => (scan.client.tag, Purpose::Reply),
+        };
+        let is_of_client = matches!(purpose, Purpose::Reply | Purpose::Delete);
+        (is_of_client && tag != crate::step_context::OWN_TAG && self.is_waiting()).then_some(tag)
     }
 
     pub fn is_finished(&self) -> bool {

@@ -72,7 +72,7 @@ pub(super) struct Proposal {
     arrived_us: u64,
     /// Set for a handoff.
     repair: Option<Repair>,
-    purpose: Purpose,
+    pub purpose: Purpose,
     /// When the current attempt ends.
     pub ends_us: u64,
     /// When `sweep` has to begin the next attempt.

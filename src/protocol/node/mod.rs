@@ -29,6 +29,7 @@ mod receive;
 mod start;
 mod step;
 mod streaming;
+mod traces;
 mod transition;
 
 use crate::audit::Audit;

@@ -79,6 +79,12 @@ impl Node {
         self.settings.limits.in_flight
     }
 
+    #[doc(hidden)]
+    #[inline]
+    pub fn limits(&self) -> &quorate_config::Limits {
+        &self.settings.limits
+    }
+
     /// The requests and storage operations in progress.
     pub fn in_flight(&self) -> InFlight {
         let replica = self.replica.in_flight();
@@ -145,6 +151,12 @@ impl Node {
 
     pub fn why_not_ready(&self) -> Option<&'static str> {
         self.view().why_not_ready()
+    }
+
+    /// Why clients should turn to another node. Unlike [`Self::why_not_ready`], this does not
+    /// blame the node for ranges that have lost their quorum, as long as it can serve others.
+    pub fn why_not_serving(&self) -> Option<&'static str> {
+        self.view().why_not_serving()
     }
 
     /// A later incarnation of this node that a peer has heard. The next one must be above it.

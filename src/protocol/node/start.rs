@@ -60,7 +60,7 @@ impl Node {
             routing,
             clock: Clock::new(settings.timing.max_clock_drift_ms, boot.actor),
             membership: Membership::new(&settings, boot, now),
-            coordinator: Coordinator::new(now.mono_us, sequence, ids, &settings.timing),
+            coordinator: Coordinator::new(now.mono_us, sequence, ids, &settings),
             replica: Replica::new(sequence, members, settings.limits.in_flight),
             relays: Relays::new(sequence),
             intake: Intake::new(),

@@ -41,7 +41,7 @@ pub(super) fn make_change(
     let costs_us = if is_costly { (held_bytes / WASTED_BYTES_PER_US) as u64 } else { 0 };
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
-    } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *rewritten) && !is_streamed {
+    } else if is_flooded || !has_room(ctx, &job, held_bytes, *unsaved, *rewritten) && !is_streamed {
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let client_key = &key[storage::prefix_bytes(key)..];
@@ -107,9 +107,18 @@ pub(super) fn make_change(
 }
 
 /// A write is best refused where it begins: nothing is lost there, and nothing needs a repair.
-fn has_room(job: &Job, held_bytes: usize, unsaved: usize, rewritten: usize) -> bool {
-    room::has_room(unsaved, UNSAVED_BYTES, held_bytes.max(job.bytes()))
-        && (!job.begins_a_write() || room::has_room(rewritten, REWRITTEN_BYTES, held_bytes))
+fn has_room(
+    ctx: &StepContext,
+    job: &Job,
+    held_bytes: usize,
+    unsaved: usize,
+    rewritten: usize,
+) -> bool {
+    room::has_room(
+        unsaved,
+        ctx.settings.limits.queue_bytes(UNSAVED_BYTES),
+        held_bytes.max(job.bytes()),
+    ) && (!job.begins_a_write() || room::has_room(rewritten, REWRITTEN_BYTES, held_bytes))
 }
 
 /// Creates the version of a client's change.

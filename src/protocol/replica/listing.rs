@@ -20,7 +20,7 @@ impl Replica {
         if let Err(reason) = check(ctx, &request) {
             return refuse(ctx, from, request.id, reason);
         }
-        if self.is_full() || self.listing_bytes >= LISTING_BYTES {
+        if self.is_full() || self.listing_bytes >= ctx.settings.limits.queue_bytes(LISTING_BYTES) {
             return refuse(ctx, from, request.id, Refused::Overloaded);
         }
         let (after, until) = (request.after.clone(), request.until.clone());

@@ -358,7 +358,8 @@ impl Replica {
     /// Makes a change, after loading the record if the key has no latch yet.
     fn change(&mut self, ctx: &mut StepContext, key: Bytes, mut work: Work) {
         let bytes = work.job.bytes();
-        if !room::has_room(self.queued_bytes, QUEUED_BYTES, bytes) && !work.is_streamed {
+        let most = ctx.settings.limits.queue_bytes(QUEUED_BYTES);
+        if !room::has_room(self.queued_bytes, most, bytes) && !work.is_streamed {
             return refuse(ctx, work.from, work.id, Refused::Overloaded);
         }
         let is_behind = self.queued_bytes + self.saves.bytes > BACKLOG_BYTES

@@ -265,7 +265,7 @@ fn of_faults(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'st
     ]
 }
 
-fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'static str); 8] {
+fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'static str); 9] {
     let closed = || trials.iter().filter(|it| it.cell.mode.is_closed());
     let is_bottleneck = |it: &&Trial| {
         group::load_cpu_s(it) > (0.4 * it.measured_s).max(group::server_cpu_s(it) / 2.0)
@@ -314,6 +314,11 @@ fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'sta
         (
             trials.iter().any(is_cold),
             "The engine cache was still filling: raise `phases.warm_up_s`.",
+        ),
+        (
+            trials.iter().any(|it| it.counters.contains_key("quorate_disk_blocking_reads_total")),
+            "The file system refuses non-blocking reads, which then cost more CPU: point `--out` \
+             at a volume, not at overlayfs.",
         ),
         (
             has_label("vector_clock") && is_blind,

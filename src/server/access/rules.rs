@@ -52,6 +52,8 @@ pub(super) const ROUTES: &[(&str, &str, Rule)] = &[
     ("PUT", "/v1/replication", Rule::Admin),
     ("GET", "/health/live", Rule::Probe),
     ("GET", "/health/ready", Rule::Probe),
+    ("GET", "/health/serving", Rule::Probe),
+    ("GET", "/v1/activity", Rule::User),
     ("RPC", "/quorate.v1.Store/Call", Rule::Keys),
     ("RPC", "/quorate.v1.Store/Session", Rule::Keys),
     ("RPC", "/quorate.v1.Store/Status", Rule::User),

@@ -23,6 +23,11 @@ pub enum Room {
 
 pub const ROOMS: usize = Room::Reserve as usize + 1;
 
+/// A connection may hold one such part of the budget in replies.
+const REPLIES_PART: usize = 4;
+/// While its room is scarce, it may hold this many bytes.
+const FEW_REPLIES_BYTES: usize = 1 << 20;
+
 pub struct Memory {
     pub limit: usize,
     held: [AtomicUsize; ROOMS],
@@ -53,8 +58,20 @@ impl Memory {
     }
 
     pub fn is_exceeded(&self, room: Room) -> bool {
-        let total: usize = self.held.iter().map(|it| it.load(Relaxed)).sum();
-        self.held[room as usize].load(Relaxed) > self.limit.saturating_sub(total)
+        self.held[room as usize].load(Relaxed) > self.free()
+    }
+
+    /// Whether a connection that holds so many bytes of replies gets the next value. Those that
+    /// hold many are refused well before any connection must be closed.
+    #[inline]
+    pub fn takes_reply(&self, room: Room, held: usize) -> bool {
+        held <= FEW_REPLIES_BYTES
+            || held <= self.limit / REPLIES_PART
+                && self.held[room as usize].load(Relaxed) <= self.free() / 2
+    }
+
+    fn free(&self) -> usize {
+        self.limit.saturating_sub(self.held.iter().map(|it| it.load(Relaxed)).sum())
     }
 }
 
@@ -67,6 +84,15 @@ impl Drop for Share {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn under_pressure_only_modest_connections_get_further_values() {
+        let memory = Arc::new(Memory::new(64));
+        let served = || [1, 8, 17].map(|mib| memory.takes_reply(Room::Redis, mib << 20));
+        assert_eq!(served(), [true, true, false]);
+        let _share = memory.hold(Room::Redis, 24 << 20);
+        assert_eq!((served(), memory.is_exceeded(Room::Redis)), ([true, false, false], false));
+    }
 
     #[test]
     fn clients_share_one_limit_and_cannot_take_the_reserve() {

@@ -1,10 +1,12 @@
 //! Hands a reply of the node to all who wait for it.
 
-use super::{Driver, ROUND_BYTES};
+use super::Driver;
 use crate::waiting::{Pending, Waiter};
+use quorate_api::trace::Trace;
 use quorate_api::{Failure, Reply, Request};
 use quorate_protocol::{ClientTag, Input};
 use quorate_strategies::conflict::Shown;
+use quorate_wire::TracedReply;
 
 /// A reply of so few bytes costs less to copy than to read again.
 const SMALL_BYTES: usize = 2 << 10;
@@ -12,17 +14,21 @@ const SMALL_BYTES: usize = 2 << 10;
 impl Driver {
     /// Each equal read gets a copy. Those for which the round has no time are read again.
     pub(super) fn reply(&mut self, mut tag: ClientTag, reply: Reply) {
-        while let Some(Pending { waiter, kind, since_us, .. }) = self.state.waiting.remove(tag) {
+        self.collect_steps();
+        let leader = tag;
+        while let Some(pending) = self.state.waiting.remove(tag) {
+            let trace = self.explain(leader, &pending, &reply);
+            let Pending { waiter, kind, since_us, .. } = pending;
             if !matches!(reply, Reply::Failed(_)) {
                 self.state.stats.latencies[kind as usize].record(self.now.mono_us - since_us);
             }
             let Some((next, read)) = self.state.waiting.follower(tag) else {
-                return self.answer(waiter, reply);
+                return self.answer_with(waiter, reply, trace);
             };
-            self.answer(waiter, reply.clone());
+            self.answer_with(waiter, reply.clone(), trace);
             let bytes = bytes(&reply);
             self.state.loaded_bytes += bytes;
-            if bytes > SMALL_BYTES && self.state.loaded_bytes > ROUND_BYTES {
+            if bytes > SMALL_BYTES && !self.may_load() {
                 return self.read_again(next, read, since_us);
             }
             tag = next;
@@ -44,11 +50,18 @@ impl Driver {
     }
 
     pub(super) fn answer(&mut self, waiter: Waiter, reply: Reply) {
+        self.answer_with(waiter, reply, None);
+    }
+
+    fn answer_with(&mut self, waiter: Waiter, reply: Reply, trace: Option<Box<Trace>>) {
+        let mut reply = TracedReply::from(reply);
+        reply.trace = trace;
         match waiter {
             Waiter::Session { session, tag } => self.state.sessions.reply(session, tag, reply),
             Waiter::Redis(ticket) => self.state.redis.answer(ticket, reply, &self.node, self.now),
             // The caller may have disconnected.
-            Waiter::Once(caller) => drop(caller.send(reply)),
+            Waiter::Call(caller) => drop(caller.send(reply)),
+            Waiter::Once(caller) => drop(caller.send(reply.reply)),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::budget::SMALL_BYTES;
 use crate::grpc_port::GrpcPort;
+use crate::shared::Shared;
 use futures_util::stream::{BoxStream, unfold};
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,19 +21,18 @@ pub fn service(port: Arc<GrpcPort>) -> HealthServer<Probes> {
 }
 
 async fn status_of(port: &GrpcPort, service: &str) -> ServingStatus {
-    match service {
-        "liveness" | "quorate.v1.Founding" => ServingStatus::Serving,
+    let why_not = match service {
+        "liveness" | "quorate.v1.Founding" => None,
+        "serving" => port.node.probe(Shared::why_not_serving).await,
         ""
         | "quorate.v1.Store"
         | "quorate.v1.Scans"
         | "quorate.v1.Compaction"
         | "quorate.v1.Keyspaces"
-        | "quorate.v1.Replication" => match port.node.probe().await {
-            None => ServingStatus::Serving,
-            Some(_) => ServingStatus::NotServing,
-        },
-        _ => ServingStatus::ServiceUnknown,
-    }
+        | "quorate.v1.Replication" => port.node.probe(Shared::why_not_ready).await,
+        _ => return ServingStatus::ServiceUnknown,
+    };
+    if why_not.is_none() { ServingStatus::Serving } else { ServingStatus::NotServing }
 }
 
 #[tonic::async_trait]
@@ -45,7 +45,7 @@ impl Health for Probes {
     ) -> Result<Response<HealthCheckResponse>, Status> {
         match status_of(&self.0, &request.into_inner().service).await {
             ServingStatus::ServiceUnknown => Err(Status::not_found(
-                "unknown service; allowed: an empty name, a quorate.v1 service or liveness",
+                "unknown service; allowed: an empty name, quorate.v1.*, serving or liveness",
             )),
             status => Ok(Response::new(HealthCheckResponse { status: status.into() })),
         }

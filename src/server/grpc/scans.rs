@@ -1,7 +1,7 @@
 //! The gRPC service `Scans`.
 
 use super::deadline::Deadline;
-use super::{ClientService, call};
+use super::{ClientService, call, name_replicas};
 use quorate_wire::scans_server::Scans;
 use quorate_wire::{ScanReply, ScanRequest, decode_scan, encode_page};
 use tonic::{Request, Response, Status};
@@ -20,6 +20,11 @@ impl Scans for ClientService {
         if let Some(deadline) = deadline {
             deadline.limit(&mut request, &node.config.cluster.timing);
         }
-        Ok(Response::new(encode_page(node.scan(request, &call).await?)))
+        let traced = node.call(request, &call).await?;
+        let (silence, mut page) = (traced.silence(), encode_page(node.page(traced.reply, &call)));
+        if let Some(failure) = &mut page.failure {
+            name_replicas(failure, silence);
+        }
+        Ok(Response::new(page))
     }
 }

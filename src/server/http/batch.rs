@@ -1,7 +1,7 @@
 //! `POST /v1/batch`: requests for several keys, each with its own outcome.
 
 use super::error::Problem;
-use super::request::{Query, level, parse, read, unexpected};
+use super::request::{Query, level, parse, read, serve, unexpected};
 use super::value::{self, Found};
 use crate::calls::Call;
 use crate::handle::NodeHandle;
@@ -77,18 +77,18 @@ pub async fn post(
     let requests = requests(&body)?;
     drop(body);
     let (node, call, sloppy) = (&node, &call, query.sloppy);
-    let serve = |request: Request| async move {
+    let answer = |request: Request| async move {
         let level = if request.operation == Operation::Get { r } else { w };
-        (request.key.clone(), node.call(Request { level, sloppy, ..request }, call).await)
+        (request.key.clone(), serve(node, Request { level, sloppy, ..request }, call).await)
     };
-    let mut replies = futures_util::stream::iter(requests).map(serve).buffered(IN_FLIGHT);
+    let mut replies = futures_util::stream::iter(requests).map(answer).buffered(IN_FLIGHT);
     let (mut text, mut shares) = (br#"{"results":["#.to_vec(), Vec::new());
     let mut separator: &[u8] = b"";
     while let Some((key, reply)) = replies.next().await {
         let is_read = matches!(reply, Ok(Reply::Read(_)));
         let mut outcome = match reply {
             Ok(reply) => outcome(&key, reply),
-            Err(denied) => failed(&key, &denied.into()),
+            Err(problem) => failed(&key, &problem),
         };
         // Writes are done by now, so only the result of a read may be withheld.
         if is_read {
@@ -185,7 +185,7 @@ fn outcome(key: &[u8], reply: Reply) -> Vec<u8> {
         Reply::Written { context, stand_ins } => {
             result(key, 200, super::response::version(&context, stand_ins))
         }
-        other => failed(key, &unexpected(other)),
+        Reply::Failed(_) => failed(key, &unexpected()),
     }
 }
 

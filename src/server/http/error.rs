@@ -13,8 +13,10 @@ use crate::budget::shortened;
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use quorate_api::trace::Replica;
 use quorate_api::ttl::BadTtl;
-use quorate_api::{Failure, Outcome, token};
+use quorate_api::{Failure, Outcome, Reply, token};
+use quorate_wire::TracedReply;
 use serde::Serialize;
 
 #[derive(Clone, Debug, Serialize)]
@@ -33,6 +35,9 @@ pub struct Problem {
     /// The present version of the key.
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<String>,
+    /// The replicas for whose lack the request has failed.
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    unanswered: Box<[Replica]>,
 }
 
 impl Problem {
@@ -46,6 +51,7 @@ impl Problem {
             needed: None,
             alive: None,
             version: None,
+            unanswered: Box::default(),
         }
     }
 
@@ -86,6 +92,18 @@ impl Problem {
     /// Names the part of the request that is wrong.
     pub fn at(self, place: &str) -> Self {
         Problem { error: format!("{place}: {}", self.error), ..self }
+    }
+
+    /// The reply, unless it is a failure.
+    pub fn unless_done(traced: TracedReply) -> Result<Reply, Problem> {
+        let silence = traced.silence();
+        let Reply::Failed(failure) = traced.reply else { return Ok(traced.reply) };
+        let mut problem = Problem::from(failure);
+        if let Some((silence, trace)) = silence.zip(traced.trace) {
+            problem.error = shortened(format!("{}; {silence}", problem.error));
+            problem.unanswered = trace.unanswered.into();
+        }
+        Err(problem)
     }
 
     pub fn stopping() -> Self {

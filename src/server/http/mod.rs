@@ -8,7 +8,7 @@
 //!   DELETE /v1/kv/{key}            → 204
 //!   POST   /v1/kv/{key}/increment  {"by": 1} → 200 {"version"}
 //!   PUT    /v1/faults              conditions of `quorate-faults`, if the node allows them
-//!   GET    /health/live · /health/ready · /metrics · /v1/status
+//!   GET    /health/live · /health/serving · /health/ready · /metrics · /v1/status · /v1/activity
 //! ```
 //!
 //! `/api/v1/…` is the same as `/v1/…`. A key is one percent-encoded path segment of any bytes.
@@ -43,6 +43,7 @@
 //! An HTTP request costs several times the CPU of one in a batched gRPC session. Values are not
 //! streamed, and there are no range requests.
 
+mod activity;
 mod batch;
 mod conditions;
 mod connections;
@@ -58,13 +59,15 @@ mod value;
 
 use super::access::rules::{self, Rule};
 use super::budget::{SMALL_BYTES, tie, tie_header};
+use super::calls::Call;
 use super::faults;
 use super::handle::NodeHandle;
 use super::metrics::Snapshot;
 use super::process::Process;
+use super::shared::Shared;
 use axum::Router;
 use axum::body::{Body, HttpBody};
-use axum::extract::{ConnectInfo, MatchedPath, Request, State};
+use axum::extract::{ConnectInfo, Extension, MatchedPath, Request, State};
 use axum::http::{Method, StatusCode, Version, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
@@ -88,6 +91,7 @@ pub fn router(node: Arc<NodeHandle>) -> Router {
         .route("/openapi.json", get(openapi::document))
         .route("/health/live", get(live))
         .route("/health/ready", get(ready))
+        .route("/health/serving", get(serving))
         .route("/metrics", get(metrics))
         .fallback(unknown_path)
         .method_not_allowed_fallback(wrong_method)
@@ -120,6 +124,7 @@ fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
         .route("/keyspaces", get(keyspaces::list).post(keyspaces::create).route_layer(if_open))
         .route("/keyspaces/{name}", keyspace)
         .route("/status", get(status))
+        .route("/activity", get(activity::get))
         .route("/ring", get(page::ring))
         .route("/faults", put(faults::put))
         .route("/admin/compact", get(crate::compaction::get).post(crate::compaction::post))
@@ -190,8 +195,16 @@ async fn live() -> &'static str {
 }
 
 async fn ready(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {
-    match node.probe().await {
-        None => (StatusCode::OK, "ready\n".to_string()),
+    probed(node.probe(Shared::why_not_ready).await, "ready")
+}
+
+async fn serving(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {
+    probed(node.probe(Shared::why_not_serving).await, "serving")
+}
+
+fn probed(why_not: Option<&str>, state: &str) -> (StatusCode, String) {
+    match why_not {
+        None => (StatusCode::OK, format!("{state}\n")),
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n")),
     }
 }
@@ -206,6 +219,9 @@ async fn metrics(State(node): State<Arc<NodeHandle>>, headers: header::HeaderMap
         engine: node.engine_stats(std::time::Duration::from_secs(3)).await,
         process: Process::read(),
         ready: node.shared.why_not_ready().is_none(),
+        serving: node.shared.why_not_serving().is_none(),
+        has_blocking_reads: node.has_blocking_reads,
+        credentials: node.security.status(),
     };
     match snapshot.render() {
         Ok(text) if accept.contains("text/plain") && !accept.contains("openmetrics") => {
@@ -220,11 +236,12 @@ async fn metrics(State(node): State<Arc<NodeHandle>>, headers: header::HeaderMap
     }
 }
 
-async fn status(State(node): State<Arc<NodeHandle>>) -> Response {
-    match node.report().await {
-        Some(report) => response::status(&node.status(&report).await, &report),
-        None => Problem::stopping().into_response(),
-    }
+async fn status(
+    State(node): State<Arc<NodeHandle>>,
+    Extension(call): Extension<Arc<Call>>,
+) -> Result<Response, Problem> {
+    let report = node.report().await.ok_or_else(Problem::stopping)?;
+    Ok(response::status(&call.caller()?.redact(node.status(&report).await), &report))
 }
 
 async fn unknown_path(uri: axum::http::Uri) -> Problem {

@@ -363,6 +363,25 @@ paths:
         4XX: *rejected
         5XX: *failed
 
+  /v1/activity:
+    get:
+      operationId: getActivity
+      summary: List the hot keys and the latest slow requests of all members
+      responses:
+        "200":
+          description: Keys that the caller may not read are left out.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [hot_keys, slow_requests, unreachable]
+                properties:
+                  hot_keys: &hot_keys {type: array, items: {$ref: "#/components/schemas/HotKey"}}
+                  slow_requests: {type: array, items: {$ref: "#/components/schemas/Trace"}}
+                  unreachable: *ids
+        4XX: *rejected
+        5XX: *failed
+
   /metrics:
     get:
       operationId: getMetrics
@@ -381,6 +400,15 @@ paths:
       security: []
       responses:
         "200": {description: The process runs., content: {text/plain: {}}}
+
+  /health/serving:
+    get:
+      operationId: serving
+      summary: Probe for load balancers
+      security: []
+      responses:
+        "200": {description: The node serves the keys that have a quorum., content: {text/plain: {}}}
+        "503": {description: Why clients should use another node., content: {text/plain: {}}}
 
   /health/ready:
     get:
@@ -542,6 +570,41 @@ components:
         needed: *count
         alive: *count
         version: *version
+        unanswered: &replicas {type: array, items: {$ref: "#/components/schemas/Replica"}}
+    Replica:
+      type: object
+      required: [node, state]
+      properties:
+        node: *count
+        state: {type: string, description: As the verdict of a member.}
+        data_center: {type: string}
+    HotKey:
+      type: object
+      required: [node, share]
+      properties:
+        key: {type: string}
+        key_base64: {type: string}
+        node: *count
+        share: {type: number, description: Of the requests that this node coordinates.}
+    Trace:
+      type: object
+      required: [coordinator, operation, ended_us, took_us, outcome, steps, unanswered, summary]
+      properties:
+        coordinator: *count
+        operation: {type: string}
+        key: {type: [string, "null"], description: Null if it is hidden or is not UTF-8.}
+        key_base64: {type: string}
+        ended_us: *count
+        took_us: *count
+        outcome: {type: string}
+        summary: {type: string, description: For people; the text may change.}
+        unanswered: *replicas
+        steps:
+          type: array
+          items:
+            type: object
+            required: [at_us, node, event]
+            properties: {at_us: *count, node: *count, event: {type: string}}
     Status:
       type: object
       required: [id, epoch, ready, version, cluster_id, replicas, members]
@@ -571,6 +634,7 @@ components:
         hints_dropped: *count
         hints_paused: {type: boolean}
         problem: {type: [string, "null"]}
+        hot_keys: *hot_keys
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
     Member:
       type: object

@@ -7,7 +7,7 @@ use crate::calls::Call;
 use crate::handle::NodeHandle;
 use axum::body::{Body, HttpBody};
 use axum::extract::{Extension, State};
-use axum::http::{HeaderMap, Uri, header};
+use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::Response;
 use bytes::Bytes;
 use quorate_api::{Failure, Level, Operation, Reply, Request, ttl};
@@ -45,9 +45,9 @@ pub async fn get(
     let form = form(&query, &headers);
     let request =
         request(&node, &uri, &headers, operation, (level(&headers, query.r)?, query.sloppy))?;
-    let answer = match node.call(request, &call).await? {
+    let answer = match serve(&node, request, &call).await? {
         Reply::Read(answer) => answer,
-        other => return Err(unexpected(other)),
+        _ => return Err(unexpected()),
     };
     // Conditions apply only where the response would be a success.
     if answer.values.len() == 1 {
@@ -152,11 +152,11 @@ async fn write(
 ) -> Result<(Bytes, u32), Problem> {
     let reply = match Tags::of(headers, header::IF_MATCH) {
         Some(tags) if tags.version()?.is_none() => write_if(node, request, &tags, call).await?,
-        _ => node.call(request, call).await?,
+        _ => serve(node, request, call).await?,
     };
     match reply {
         Reply::Written { context, stand_ins } => Ok((context, stand_ins)),
-        other => Err(unexpected(other)),
+        _ => Err(unexpected()),
     }
 }
 
@@ -170,24 +170,25 @@ async fn write_if(
 ) -> Result<Reply, Problem> {
     loop {
         let read = Request { operation: Operation::Get, level: None, ..write.clone() };
-        let context = match node.call(read, call).await? {
+        let context = match serve(node, read, call).await? {
             Reply::Read(answer) if tags.matches(&answer) => Some(answer.context),
             Reply::Read(it) => return Err(Failure::OtherVersion { context: it.context }.into()),
-            other => return Err(unexpected(other)),
+            _ => return Err(unexpected()),
         };
-        match node.call(Request { context, ..write.clone() }, call).await? {
-            Reply::Failed(Failure::OtherVersion { .. }) => {}
-            reply => return Ok(reply),
+        match serve(node, Request { context, ..write.clone() }, call).await {
+            Err(problem) if problem.status() == StatusCode::PRECONDITION_FAILED => {}
+            result => return result,
         }
     }
 }
 
-/// A failure, or a reply that does not fit the request.
-pub fn unexpected(reply: Reply) -> Problem {
-    match reply {
-        Reply::Failed(failure) => failure.into(),
-        _ => Problem::internal("the node's reply does not fit the request"),
-    }
+/// Never returns `Reply::Failed`.
+pub async fn serve(node: &NodeHandle, request: Request, call: &Call) -> Result<Reply, Problem> {
+    Problem::unless_done(node.call(request, call).await?)
+}
+
+pub fn unexpected() -> Problem {
+    Problem::internal("the node's reply does not fit the request")
 }
 
 /// The JSON body of a PUT.

@@ -116,6 +116,7 @@ pub fn status(status: &StatusReply, report: &crate::inbox::Report) -> Response {
         "hints_paused": status.hints_paused,
         "problem": Some(&status.problem).filter(|problem| !problem.is_empty()),
         "warnings": report.warnings,
+        "hot_keys": super::activity::hot_keys(status),
         "members": members,
     }))
     .into_response()

@@ -1,7 +1,7 @@
 //! `GET /v1/kv`, one page of a scan, and `PUT /v1/kv/{key}/record`, which restores a record.
 
 use super::error::Problem;
-use super::request::{key, level, percent_decode, read};
+use super::request::{key, level, percent_decode, read, serve};
 use crate::calls::Call;
 use crate::handle::NodeHandle;
 use axum::body::Body;
@@ -10,7 +10,7 @@ use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use quorate_api::scan::{Detail, LIMIT_MAX, Page, Scan};
-use quorate_api::{Level, Operation, Reply, Request, token};
+use quorate_api::{Level, Operation, Request, token};
 use quorate_strategies::conflict::Record;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -29,7 +29,8 @@ pub async fn page(
     scan.prefix = query.bytes("prefix");
     (scan.limit, scan.detail) = (limit.unwrap_or(scan.limit), detail.unwrap_or(scan.detail));
     let (scan, level) = (Operation::Scan(Box::new(scan)), level(&headers, query.text("r"))?);
-    let page = node.scan(request(query.bytes("from"), scan, level), &call).await??;
+    let reply = serve(&node, request(query.bytes("from"), scan, level), &call).await?;
+    let page = node.page(reply, &call)?;
     let body = node.bodies.keep(document(&page))?;
     Ok(([(header::CONTENT_TYPE, "application/json")], body).into_response())
 }
@@ -46,10 +47,8 @@ pub async fn restore(
     let record = Record::decode(read(&node, body, limit, limit).await?).map_err(|error| {
         Problem::bad_request(format!("{error}; allowed: the decoded `record_base64` of a scan"))
     })?;
-    match node.call(request(key(&uri)?, Operation::Restore(record), level), &call).await? {
-        Reply::Failed(failure) => Err(failure.into()),
-        _ => Ok(StatusCode::NO_CONTENT),
-    }
+    serve(&node, request(key(&uri)?, Operation::Restore(record), level), &call).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 fn request(key: Bytes, operation: Operation, level: Option<Level>) -> Request {

@@ -1,7 +1,7 @@
 //! `GET` and `POST /v1/sets/{key}`.
 
 use super::error::Problem;
-use super::request::{Query, level, parse, read, request, unexpected};
+use super::request::{Query, level, parse, read, request, serve, unexpected};
 use super::response;
 use crate::calls::Call;
 use crate::handle::NodeHandle;
@@ -34,9 +34,9 @@ pub async fn get(
     let query = Query::parse(&uri, &["r", "sloppy"])?;
     let options = (level(&headers, query.r)?, query.sloppy);
     let request = request(&node, &uri, &headers, Operation::Get, options)?;
-    let answer = match node.call(request, &call).await? {
+    let answer = match serve(&node, request, &call).await? {
         Reply::Read(answer) => answer,
-        other => return Err(unexpected(other)),
+        _ => return Err(unexpected()),
     };
     let no_set = || Failure::Invalid("the key holds a value that is not a set".into());
     let (elements, version) =
@@ -68,8 +68,8 @@ pub async fn post(
         return Err(Problem::bad_request("allowed: one version, as `If-Match` or in the body"));
     }
     request.context = version.or(request.context);
-    match node.call(request, &call).await? {
+    match serve(&node, request, &call).await? {
         Reply::Written { context, stand_ins } => Ok(response::written(&context, stand_ins)),
-        other => Err(unexpected(other)),
+        _ => Err(unexpected()),
     }
 }

@@ -3,8 +3,8 @@
 use super::connection::{Call, Connection, Ticket, Turn};
 use super::error::PREFIXES;
 use crate::budget::{Memory, Room, Share};
-use quorate_api::Reply;
 use quorate_protocol::{Node, Now};
+use quorate_wire::TracedReply;
 use slab::Slab;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -73,7 +73,7 @@ impl Clients {
         has_more
     }
 
-    pub fn answer(&mut self, ticket: Ticket, reply: Reply, node: &Node, now: Now) {
+    pub fn answer(&mut self, ticket: Ticket, reply: TracedReply, node: &Node, now: Now) {
         let (Clients { open, stats, calls, .. }, place) = (&mut *self, ticket.place);
         if let Some(connection) = open.get_mut(place).filter(|it| it.session.id == ticket.id) {
             let before = connection.bytes();

@@ -11,11 +11,13 @@ use super::pipeline::{Order, Pipeline};
 use super::reply::Value;
 use super::session::Session;
 use super::table::{READ, Scope};
+use crate::budget::Room;
 use crate::socket::Stream;
 use bytes::Bytes;
 use quorate_api::atomic::{Report, Status};
 use quorate_api::{Failure, Outcome, Reply, Request};
 use quorate_protocol::{Node, Now};
+use quorate_wire::TracedReply;
 use std::collections::VecDeque;
 use std::io;
 
@@ -28,9 +30,6 @@ const PIPELINE_BYTES: usize = 4 << 20;
 /// A read counts as so many writes, since the size of its value is unknown. The replies to a full
 /// window then fit in the queue of a peer, even at 1 MiB each.
 const READ_WEIGHT: usize = 4;
-
-/// Above one such part of the memory budget, the reads of a connection fail.
-const REPLIES_PART: usize = 4;
 
 /// How long input is discarded after the last reply. Closing a socket with unread input resets the
 /// connection, and the client would lose that reply.
@@ -206,6 +205,8 @@ impl Connection {
                 if let Value::Error(error) = &reply {
                     turn.stats.errors[error.prefix as usize] += 1;
                 }
+                // A large reply would otherwise grow the buffer to twice its size.
+                self.output.end().reserve(reply.bytes());
                 reply.encode(self.session.protocol, self.output.end());
             }
             let Some(number) = self.pipeline.next_ready() else { return };
@@ -236,7 +237,8 @@ impl Connection {
     }
 
     /// Continues a command with the node's reply.
-    pub(super) fn answer(&mut self, turn: &mut Turn, ticket: Ticket, reply: Reply) {
+    pub(super) fn answer(&mut self, turn: &mut Turn, ticket: Ticket, reply: TracedReply) {
+        let (silence, reply) = (reply.silence(), reply.reply);
         let held = self.job_bytes + self.output.contents().len();
         let (may_have_written, answered) = match reply {
             Reply::Written { .. } => (true, Ok(Default::default())),
@@ -244,14 +246,15 @@ impl Connection {
             Reply::Read(answer) if ticket.is_write => {
                 (Report::unpack(&answer).is_none_or(|it| it.status == Status::Applied), Ok(answer))
             }
-            Reply::Read(_) if held > self.session.handle.open.memory.limit / REPLIES_PART => {
-                let what = "this connection's replies exceed a quarter of `limits.buffer_mib`";
+            Reply::Read(_) if !self.session.handle.open.memory.takes_reply(Room::Redis, held) => {
+                let what = "this connection's replies exceed its share of `limits.buffer_mib`";
                 (false, Err(Failure::Overloaded { what: what.into() }))
             }
             Reply::Read(answer) => (false, Ok(answer)),
         };
         self.advance(turn, ticket.number, |job, cx| {
             job.may_have_written |= may_have_written;
+            job.silence = job.silence.take().or(silence);
             (ticket.part as usize, (ticket.then)(cx, answered))
         });
         self.run(turn);

@@ -90,6 +90,8 @@ pub struct Job {
     /// When its first bytes were read.
     pub begun_us: u64,
     pub may_have_written: bool,
+    /// Names the replicas for whose lack its first failed request has failed.
+    pub silence: Option<String>,
     pub reply: Option<Value>,
 }
 
@@ -103,6 +105,7 @@ impl Job {
             weight,
             begun_us,
             may_have_written: false,
+            silence: None,
             reply: None,
         }
     }
@@ -156,7 +159,10 @@ impl Job {
         }
     }
 
-    fn failed(&self, error: Error) -> Value {
+    fn failed(&self, mut error: Error) -> Value {
+        if let Some(silence) = &self.silence {
+            error = error.prefix.with(format!("{}; {silence}", error.message));
+        }
         if !self.may_have_written {
             return Value::Error(error);
         }

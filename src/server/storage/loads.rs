@@ -11,7 +11,7 @@ use std::ops::{Bound, ControlFlow};
 const BACKLOG: usize = 64;
 
 /// The readers pause while large records of so many bytes wait for the driver.
-const UNTAKEN_BYTES: usize = 32 << 20;
+pub const UNTAKEN_BYTES: usize = 32 << 20;
 const LARGE_BYTES: usize = 16 << 10;
 /// So many keys of large records are remembered.
 const LARGE_KEYS: usize = 1 << 14;
@@ -53,6 +53,8 @@ pub struct Loads {
     is_turn_of_large: bool,
     /// Of large records that were read, and that the driver has not taken yet.
     pub untaken_bytes: usize,
+    /// In place of [`UNTAKEN_BYTES`].
+    pub most_untaken_bytes: Option<usize>,
 }
 
 #[derive(Default)]
@@ -70,7 +72,7 @@ impl Backlog {
 
 impl Loads {
     pub fn is_paused(&self) -> bool {
-        self.untaken_bytes > UNTAKEN_BYTES
+        self.untaken_bytes > self.most_untaken_bytes.unwrap_or(UNTAKEN_BYTES)
     }
 
     pub fn next(&mut self) -> Option<(Ticket, Read)> {

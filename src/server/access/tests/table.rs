@@ -33,6 +33,8 @@ enum Need {
 const HTTP: &[(&str, Need)] = &[
     ("GET /health/live", Nothing),
     ("GET /health/ready", Nothing),
+    ("GET /health/serving", Nothing),
+    ("GET /v1/activity", AnyUser),
     ("GET /metrics", AnyUser),
     ("GET /v1/status", AnyUser),
     ("GET /v1/kv/{key}", Read),

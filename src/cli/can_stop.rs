@@ -1,0 +1,184 @@
+//! `quorate cluster can-stop`: whether every range keeps its quorum without some nodes.
+
+use super::access::{ClusterArgs, node_id};
+use super::{FAILED, print_result};
+use anyhow::Context;
+use quorate_api::Level;
+use quorate_api::factor::Factor;
+use quorate_api::spread::Spread;
+use quorate_client::{Client, Description, Descriptions, Options};
+use quorate_strategies::partitioning::Placement;
+use quorate_strategies::{Choice, Member, NodeId, Partitioning, Topology};
+use quorate_wire::MemberStatus;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+use std::process::ExitCode;
+
+/// Check that every range keeps its quorum without these nodes, and exit with 1 if not
+///
+/// Members that are down, cut off or still reading their data do not count. Where a default level
+/// is local_quorum or each_quorum, each data centre must keep its own majority.
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// The nodes that would be stopped together, e.g. n3
+    #[arg(required = true, value_name = "ID", value_parser = node_id)]
+    nodes: Vec<NodeId>,
+    #[command(flatten)]
+    access: ClusterArgs,
+}
+
+pub fn run(Args { nodes, access }: Args) -> anyhow::Result<ExitCode> {
+    let options = Options { awaits_sessions: false, ..Options::default() };
+    let all = access.with_options(options, async |client: &Client| client.describe_all().await)?;
+    let view = view(&all).context("no member answers")?;
+    let members = Vec::from_iter(view.status.members.iter().map(|it| NodeId(it.id)));
+    if let Some(id) = nodes.iter().find(|id| !members.contains(id)) {
+        anyhow::bail!("{id} is not a member; members: {}", names(&members));
+    }
+    let mut unusable = unusable(&all, view);
+    unusable.retain(|id, _| !nodes.contains(id));
+    let without = BTreeSet::from_iter(unusable.keys().chain(&nodes).copied());
+    let (placements, defaults) = (placements(view)?, default_levels(&all, view));
+    let share = |level| {
+        let each = placements.iter().map(|it| share_without(it, level, &without));
+        each.fold(0.0, f64::max)
+    };
+    let is_local = defaults.iter().any(|it| [Level::LocalQuorum, Level::EachQuorum].contains(it));
+    let (level, lost) = match share(Level::Quorum) {
+        0.0 if is_local => (Level::EachQuorum, share(Level::EachQuorum)),
+        lost => (Level::Quorum, lost),
+    };
+    let stricter = defaults.iter().filter(|it| lost == 0.0 && share(**it) > 0.0);
+    let warnings = stricter.map(|it| format!("requests at the default level `{it}` would fail"));
+    let warnings = Vec::from_iter(warnings);
+    let reasons = Vec::from_iter(unusable.iter().map(|(id, why)| format!("{id} {why}")));
+    let document = || {
+        json!({
+            "can_stop": lost == 0.0,
+            "share_without_quorum": lost,
+            "unusable": reasons,
+            "warnings": warnings,
+        })
+    };
+    print_result(access.json, document, || {
+        let (percent, nodes) = ((lost * 1e3).ceil() / 10.0, names(&nodes));
+        let place = if level == Level::Quorum { "" } else { " in a data centre" };
+        let verdict = match lost {
+            0.0 => format!("yes: every range keeps its quorum without {nodes}"),
+            _ => format!("no: without {nodes}, {percent} % of the keys have no quorum{place}"),
+        };
+        [&verdict].into_iter().chain(&reasons).flat_map(|it| [it, "\n"]).collect()
+    })?;
+    if !access.json {
+        super::guarantees::warn(&warnings);
+    }
+    Ok(if lost == 0.0 { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+fn names(ids: &[NodeId]) -> String {
+    Vec::from_iter(ids.iter().map(NodeId::to_string)).join(", ")
+}
+
+fn answers(all: &Descriptions) -> impl Iterator<Item = &Description> {
+    all.nodes.iter().flat_map(|it| &it.1)
+}
+
+/// The newest state, from the side of a partition that hears most members.
+fn view(all: &Descriptions) -> Option<&Description> {
+    let heard = |it: &Description| it.status.members.iter().filter(|it| it.verdict == "up").count();
+    answers(all).max_by_key(|it| (it.position(), heard(it)))
+}
+
+/// The members that no quorum should count on, and why.
+fn unusable(all: &Descriptions, view: &Description) -> BTreeMap<NodeId, String> {
+    let why = |member: &MemberStatus| {
+        let Some(own) = answers(all).find(|it| it.status.id == member.id) else {
+            return Some("does not answer".to_string());
+        };
+        let why_not_serving = match &own.hello.node {
+            Some(node) => node.why_not_serving.as_deref(),
+            None => (!own.status.ready).then_some("it is not ready"),
+        };
+        if member.verdict != "up" {
+            Some(format!("is {} to {}", member.verdict, NodeId(view.status.id)))
+        } else if !own.status.problem.is_empty() {
+            Some(own.status.problem.clone())
+        } else {
+            why_not_serving.map(|why| format!("does not serve: {why}"))
+        }
+    };
+    view.status.members.iter().filter_map(|it| Some((NodeId(it.id), why(it)?))).collect()
+}
+
+/// Those of the nodes and of the keyspaces.
+fn default_levels(all: &Descriptions, view: &Description) -> Vec<Level> {
+    let of_nodes = answers(all).flat_map(|it| &it.hello.node);
+    let of_nodes = of_nodes.flat_map(|it| [it.defaults.r, it.defaults.w]);
+    let keyspaces = view.hello.agreement.iter().flat_map(|it| &it.settings.keyspaces);
+    let mut distinct = Vec::new();
+    for level in of_nodes.chain(keyspaces.flat_map(|it| [it.r, it.w]).flatten()) {
+        distinct.extend((!distinct.contains(&level)).then_some(level));
+    }
+    distinct
+}
+
+/// The owners before and after the present change. Meanwhile a request needs a quorum of both.
+fn placements(view: &Description) -> anyhow::Result<[(Placement, Topology); 2]> {
+    let status = &view.status;
+    let chosen = serde_json::from_str::<Choice<Partitioning>>(&status.partitioning);
+    let chosen = chosen.with_context(|| format!("unknown strategy {}", status.partitioning))?;
+    let before = view.hello.factor().unwrap_or(Factor::Total(status.replicas as usize));
+    let after = view.hello.agreement.as_ref().and_then(|it| it.next_factor.clone());
+    let member = |it: &MemberStatus| {
+        let (rack, data_center) = (it.rack.clone(), it.data_center.clone());
+        Member { id: NodeId(it.id), weight: it.weight, rack, data_center }
+    };
+    Ok([("joining", &before), ("leaving", after.as_ref().unwrap_or(&before))].map(
+        |(not, factor)| {
+            let members = status.members.iter().filter(|it| it.change != not).map(member);
+            let topology = Topology::new(status.epoch, members.collect());
+            (factor.place(&*chosen.build(), &topology), topology)
+        },
+    ))
+}
+
+/// The share of the keys, from 0 to 1, whose other owners cannot satisfy a level.
+fn share_without(
+    (placement, topology): &(Placement, Topology),
+    level: Level,
+    without: &BTreeSet<NodeId>,
+) -> f64 {
+    let centers = BTreeMap::from_iter(topology.members.iter().map(|it| (it.id, &it.data_center)));
+    let fails = |owners: &[NodeId]| {
+        let mut counts = BTreeMap::<_, (usize, usize)>::new();
+        for owner in owners {
+            let (all, left) = counts.entry(centers.get(owner)).or_default();
+            (*all, *left) = (*all + 1, *left + usize::from(!without.contains(owner)));
+        }
+        let (all, left): (Vec<_>, Vec<_>) = counts.into_values().unzip();
+        let spread = Spread::new(all);
+        !spread.centers().all(|home| spread.is_met(level.within(owners.len()), home, &left))
+    };
+    let ranges = placement.ranges().filter(|(_, owners)| fails(owners));
+    let tokens = ranges.map(|(range, _)| u128::from(range.end.0 - range.start.0) + 1);
+    tokens.sum::<u128>() as f64 / 2f64.powi(64)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    #[test]
+    fn a_data_centre_loses_its_majority_before_the_cluster_does() {
+        let (topology, factor) = (Topology::first(6, 2), "dc1:3,dc2:3".parse::<Factor>().unwrap());
+        let placed =
+            (factor.place(&*Choice::<Partitioning>::default().build(), &topology), topology);
+        let shares = |ids: &[u64]| {
+            let without = ids.iter().copied().map(NodeId).collect();
+            [Level::Quorum, Level::EachQuorum].map(|level| share_without(&placed, level, &without))
+        };
+        assert_eq!([shares(&[1, 4]), shares(&[1, 2])], [[0.0, 0.0], [0.0, 1.0]]);
+        assert_eq!(shares(&[1, 2, 4]), [1.0, 1.0]);
+    }
+}

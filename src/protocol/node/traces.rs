@@ -1,0 +1,33 @@
+//! What a shell needs to explain a request.
+
+use crate::{ClientTag, Node};
+use quorate_api::trace::{Replica, Step, Trace};
+use std::collections::BTreeSet;
+
+impl Node {
+    /// From now on the node notes the steps of clients' requests, until they are taken.
+    pub fn record_steps(&mut self) {
+        self.coordinator.recorder.is_on = true;
+    }
+
+    /// The steps since the last call, with monotonic times. Those of a request precede its reply.
+    #[inline]
+    pub fn take_steps(&mut self) -> impl Iterator<Item = (ClientTag, Step)> {
+        self.coordinator.recorder.steps.drain(..)
+    }
+
+    /// The replicas that owe a request an answer, and the owners that were too dead to be asked.
+    /// Without a key, all members count as owners.
+    pub fn unanswered(&self, trace: &Trace, key: Option<&[u8]>) -> Vec<Replica> {
+        let owners = match key {
+            Some(key) => self.routing.write_owners(key).as_slice().to_vec(),
+            None => self.settings.topology.members.iter().map(|it| it.id).collect(),
+        };
+        let waits = trace.waits_us();
+        let is_skipped = |id: &_| !waits.contains_key(id) && !self.health(*id).is_alive();
+        let silent = waits.iter().filter(|it| it.1.is_none()).map(|it| *it.0);
+        let all = BTreeSet::from_iter(silent.chain(owners.into_iter().filter(is_skipped)));
+        let center = |id| self.routing.locations.name(id).unwrap_or_default();
+        all.into_iter().map(|id| Replica::new(id, self.health(id).name(), center(id))).collect()
+    }
+}

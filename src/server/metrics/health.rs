@@ -1,0 +1,31 @@
+//! What an operator watches to keep one node healthy: its disk and its credentials.
+
+use super::{Buckets, ConstGauge, Registry, Snapshot, by, counters, gauges};
+use crate::storage::Access;
+
+pub(super) fn register(registry: &mut Registry, of: &Snapshot) {
+    let driver = &of.report.driver;
+    let [serving, failed] = [of.serving, !of.credentials.failures.is_empty()].map(f64::from);
+    gauges(
+        registry,
+        [
+            ("serving", "1 while load balancers should send requests to this node", serving),
+            ("credentials_reload_failed", "1 while changed credential files are invalid", failed),
+        ],
+    );
+    let about = "Requests that took `timing.slow_ms` or more, or failed for lack of answers";
+    counters(registry, [("slow_requests", about, driver.slow_requests)]);
+    let reads = driver.storage_durations[Access::Read as usize].count;
+    let about = "Reads on other threads, if the file system refuses non-blocking reads";
+    counters(registry, [("disk_blocking_reads", about, reads * u64::from(of.has_blocking_reads))]);
+    let about = "Time that the engine takes for a commit, or for a read that needs the disk";
+    let rows = Access::NAMES.into_iter().zip(&driver.storage_durations);
+    registry.register("disk_duration_seconds", about, by("of", Buckets::of_durations, rows));
+    let about = "When the certificate of the node or of its CA expires, in seconds since 1970";
+    let rows = of.credentials.expiries.iter().map(|it| (it.of, it.time.unix_s() as f64));
+    registry.register(
+        "certificate_expiry_timestamp_seconds",
+        about,
+        by("of", ConstGauge::new, rows),
+    );
+}
