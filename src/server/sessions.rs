@@ -293,7 +293,7 @@ impl Sessions {
         let Some(session) = self.open.get_mut(id) else { return };
         session.outstanding = session.outstanding.saturating_sub(1);
         if matches!(reply.reply, Reply::Read(_))
-            && !self.memory.takes_reply(Room::Sessions, session.outbox.bytes())
+            && !self.memory.allows_more(Room::Sessions, session.outbox.bytes())
         {
             let what = "this client does not read its replies fast enough".to_string();
             reply.reply = Reply::Failed(Failure::Overloaded { what });

@@ -61,10 +61,10 @@ impl Memory {
         self.held[room as usize].load(Relaxed) > self.free()
     }
 
-    /// Whether a connection that holds so many bytes of replies gets the next value. Those that
-    /// hold many are refused well before any connection must be closed.
+    /// Whether a connection that holds so many bytes may get more. Those that hold many wait or
+    /// are refused well before any connection must be closed.
     #[inline]
-    pub fn takes_reply(&self, room: Room, held: usize) -> bool {
+    pub fn allows_more(&self, room: Room, held: usize) -> bool {
         held <= FEW_REPLIES_BYTES
             || held <= self.limit / REPLIES_PART
                 && self.held[room as usize].load(Relaxed) <= self.free() / 2
@@ -88,7 +88,7 @@ mod tests {
     #[test]
     fn under_pressure_only_modest_connections_get_further_values() {
         let memory = Arc::new(Memory::new(64));
-        let served = || [1, 8, 17].map(|mib| memory.takes_reply(Room::Redis, mib << 20));
+        let served = || [1, 8, 17].map(|mib| memory.allows_more(Room::Redis, mib << 20));
         assert_eq!(served(), [true, true, false]);
         let _share = memory.hold(Room::Redis, 24 << 20);
         assert_eq!((served(), memory.is_exceeded(Room::Redis)), ([true, false, false], false));

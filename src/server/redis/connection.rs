@@ -114,6 +114,7 @@ impl Connection {
         !self.pipeline.has_barrier()
             && self.weight < self.session.window()
             && self.job_bytes < PIPELINE_BYTES
+            && self.session.handle.open.memory.allows_more(Room::Redis, self.job_bytes)
             && self.output.contents().len() < self.session.unread_limit()
     }
 
@@ -246,7 +247,7 @@ impl Connection {
             Reply::Read(answer) if ticket.is_write => {
                 (Report::unpack(&answer).is_none_or(|it| it.status == Status::Applied), Ok(answer))
             }
-            Reply::Read(_) if !self.session.handle.open.memory.takes_reply(Room::Redis, held) => {
+            Reply::Read(_) if !self.session.handle.open.memory.allows_more(Room::Redis, held) => {
                 let what = "this connection's replies exceed its share of `limits.buffer_mib`";
                 (false, Err(Failure::Overloaded { what: what.into() }))
             }
