@@ -14,7 +14,7 @@ config = json.loads(run(*buildah, "inspect", "--type=image", "quorate"))["OCIv1"
 container = run(*buildah, "from", "--pull-never", "localhost/quorate").strip()
 inside = [*buildah, "run", "--isolation=chroot", container, "--", *config["Entrypoint"]]
 with background(*inside, *config["Cmd"]):
-    until("the node is ready", lambda: fetch("http://127.0.0.1:7201/health/ready"))
+    until("the node serves", lambda: fetch("http://127.0.0.1:7201/health/serving"))
     fetch("http://127.0.0.1:7201/v1/kv/k", method="PUT", data=b"Ada")
     assert fetch("http://127.0.0.1:7201/v1/kv/k") == "Ada"
     assert run("ps", "-C", "quorate", "-o", "uid=").split() == ["65532"]
