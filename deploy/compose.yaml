@@ -15,6 +15,8 @@ x-node: &node
     certs: {condition: service_completed_successfully}
   restart: unless-stopped
   stop_grace_period: 1m
+  # A node sizes its caches from this limit. Without one, each plans for a quarter of the machine.
+  mem_limit: 2g
   logging:
     driver: local
     options: {mode: non-blocking}

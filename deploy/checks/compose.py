@@ -9,6 +9,7 @@ from hosts import Host, create_network, volume
 
 model = run("docker-compose", "-f", DEPLOY / "compose.yaml", "config", "--format", "json")
 services = json.loads(model)["services"]
+assert all("mem_limit" in it for it in services.values() if it["command"][0] == "serve")
 create_network()
 hosts = {}
 for number, (name, service) in enumerate(services.items(), 1):
