@@ -23,6 +23,9 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
+      # The machines that deploy/aws reserves for quorate.
+      tolerations:
+        - {key: dedicated, value: quorate, effect: NoSchedule}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -38,9 +41,9 @@ spec:
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
-          # No CPU limit: throttling would show up as latency.
+          # Fits a machine with two cores. No CPU limit: throttling would show up as latency.
           resources:
-            requests: {cpu: "2", memory: 2Gi}
+            requests: {cpu: "1", memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
