@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks the files in deploy/ with their real tools. No pod and no cloud resource is started.
+# Checks the files in deploy/ with their real tools. Network namespaces stand in for containers, and
+# no cloud resource is started.
 #
 #   deploy/check.sh [PART...]
 #
@@ -8,18 +9,37 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 . deploy/checks/tools.sh
 
-PARTS=(helm aws image compose systemd monitoring openapi namespaces)
+PARTS=(helm upgrades cert_manager outage aws image compose systemd monitoring openapi namespaces)
 
 # Runs a command without access to the network, and ends all its processes with it.
 isolated() {
   need_debian ip iproute2
-  unshare --net --pid --fork --mount-proc --kill-child bash -c 'ip link set lo up; "$@"; exit' - "$@"
+  unshare --net --pid --fork --mount-proc --kill-child \
+    bash -c 'ip link set lo up; "$@"; exit' - "$@"
 }
 
 check_helm() {
   need_kubernetes
   helm lint --strict --quiet deploy/helm
   deploy/checks/with-kubernetes.sh python3 deploy/checks/chart.py
+}
+
+check_upgrades() {
+  need_quorate
+  need_kubernetes
+  deploy/checks/with-kubernetes.sh python3 deploy/checks/upgrades.py
+}
+
+check_cert_manager() {
+  need_quorate
+  need_kubernetes
+  deploy/checks/with-kubernetes.sh python3 deploy/checks/cert_manager.py
+}
+
+check_outage() {
+  need_quorate
+  need_debian haproxy
+  isolated python3 deploy/checks/outage.py
 }
 
 check_aws() {
@@ -84,7 +104,8 @@ check_namespaces() {
 
 [ $# -gt 0 ] || set -- "${PARTS[@]}"
 for part; do
-  declare -F "check_$part" >/dev/null || { echo "unknown part $part; allowed: ${PARTS[*]}" >&2; exit 2; }
+  declare -F "check_$part" >/dev/null ||
+    { echo "unknown part $part; allowed: ${PARTS[*]}" >&2; exit 2; }
 done
 for part; do
   printf '\n== %s (%ss)\n' "$part" "$SECONDS"

@@ -2,29 +2,12 @@
 
 import json
 
-from common import DEPLOY, refusal, run, until
+from common import DEPLOY, Object, refusal, run, until
+from control_plane import ZONES, create_volumes, get, helm, prepare, previous_chart
 
-ZONES = ["zone-a", "zone-b", "zone-c"]
-
-
-def get(*what):
-    return json.loads(run("kubectl", "get", "-o", "json", *what))
-
-
-def helm(release, **values):
-    settings = [f"--set-json={name}={json.dumps(value)}" for name, value in values.items()]
-    return "helm", "upgrade", "--install", release, DEPLOY / "helm", *settings
-
-
-def volume(number, zone):
-    spec = {"capacity": {"storage": "20Gi"}, "accessModes": ["ReadWriteOnce"]}
-    spec["csi"] = {"driver": "none.example", "volumeHandle": str(number)}
-    if zone:
-        term = {"key": "topology.kubernetes.io/zone", "operator": "In", "values": [zone]}
-        spec["nodeAffinity"] = {"required": {"nodeSelectorTerms": [{"matchExpressions": [term]}]}}
-        spec["storageClassName"] = zone
-    metadata = {"name": f"v{number}"}
-    return {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": metadata, "spec": spec}
+# Helm 3 has no server-side apply, and so no conflicts.
+IS_HELM_3 = run("helm", "version", "--short").startswith("v3")
+FORCE_CONFLICTS = [] if IS_HELM_3 else ["--force-conflicts"]
 
 
 def zones_of(release, count):
@@ -51,9 +34,21 @@ def changed_since(before):
     return {name for name, value in state().items() if before.get(name) != value}
 
 
-run("kubectl", "label", "namespace/default", "pod-security.kubernetes.io/enforce=restricted")
-volumes = [json.dumps(volume(*entry)) for entry in enumerate([None] * 4 + ZONES * 2)]
-run("kubectl", "create", "-f", "-", input="".join(volumes))
+def claims(release: str) -> list[Object]:
+    return get("pvc", "-l", f"app.kubernetes.io/instance={release}")["items"]
+
+
+def sizes(release: str) -> list[str]:
+    return [claim["spec"]["resources"]["requests"]["storage"] for claim in claims(release)]
+
+
+def credentials() -> list[Object]:
+    return [get(f"secret/kv-user-{user}")["data"] for user in ["admin", "monitor"]]
+
+
+prepare(volumes=10)
+for zone in ZONES:
+    create_volumes(zone, 2, zone)
 run(*helm("kv"))
 assert sorted(zones_of("kv", 3)) == ZONES
 print("three pods pass the restricted security profile, and are spread over three zones")
@@ -88,14 +83,44 @@ print("the disruption budget refuses a second eviction")
 
 before = state()
 run(*helm("kv", replicas=4, credentials={"generation": 2}))
-renewed = {f"n{number}.{kind}" for number in range(1, 5) for kind in ["crt", "key"]}
-assert changed_since(before) == renewed | {"pod"}, changed_since(before)
-print("a renewal keeps the CA and the tokens")
+renewed = {f"n{number}.crt" for number in range(1, 5)}
+assert changed_since(before) == renewed, changed_since(before)
+run(*helm("kv", "--no-hooks", replicas=4, credentials={"keyGeneration": 2}))
+keys = {f"n{number}.key" for number in range(1, 5)}
+assert changed_since(before) == renewed | keys | {"pod"}, changed_since(before)
+print("a renewal changes only the certificates; new keys restart the pods")
 
 assert "founders cannot change" in refusal(*helm("kv", replicas=4, founders=4))
 assert "at least founders" in refusal(*helm("kv", replicas=2))
 assert "replicaCount" in refusal(*helm("kv", replicaCount=5))
+assert "cluster set n=" in refusal(*helm("kv", replicas=4, cluster={"replication": {"n": 2}}))
+other = {"strategies": {"conflict": {"vector_clock": {}}}}
+assert "conflict cannot change" in refusal(*helm("kv", replicas=4, cluster=other))
+bare_n = "cluster: {replication: {n: 2}}"
+assert '{"n":2}' in run("helm", "template", DEPLOY / "helm", "-f", "-", input=bare_n)
 print("unsafe and unknown values are refused")
+
+before = state()
+run(*helm("kv", "--reuse-values", "--no-hooks", replicas=5, storage={"size": "0.5Ti"}))
+run(*helm("kv", "--reuse-values", "--no-hooks", storage={"size": "30Gi"}))
+assert sizes("kv") == ["512Gi"] * 5, sizes("kv")
+assert "pod" not in changed_since(before)
+print("claims grow without a restart, and never shrink")
+
+before = credentials(), [claim["metadata"]["uid"] for claim in claims("kv")]
+run("helm", "uninstall", "kv")
+run(*helm("kv", replicas=5))
+assert (credentials(), [claim["metadata"]["uid"] for claim in claims("kv")]) == before
+print("the claims, the CA and the tokens outlive the release")
+
+run(*helm("old", chart=previous_chart()))
+zones_of("old", 3)
+run(*helm("old"))
+assert "cannot be imported" in refusal(*helm("old", storage={"size": "40Gi"}))
+run(*helm("old", "--take-ownership", *FORCE_CONFLICTS, storage={"size": "40Gi"}))
+run(*helm("old", storage={"size": "50Gi"}))
+assert sizes("old") == ["50Gi"] * 3, sizes("old")
+print("claims of the previous chart grow once Helm has adopted them")
 
 zones = [{"name": zone, "storageClass": zone} for zone in ZONES]
 service = {"type": "NodePort", "nodePorts": {"grpc": 30101, "http": 30201, "redis": 30379}}
@@ -104,3 +129,16 @@ run(*helm("pinned", replicas=5, zones=zones, service=service, credentials=own, i
 assert zones_of("pinned", 5) == (ZONES * 2)[:5]
 assert '"id":15,"rack":"zone-b"' in get("configmap/pinned")["data"]["pinned-5.yaml"]
 print("with zones, each pod is scheduled in the zone that is its rack")
+
+# As in deploy/aws: machines with two cores, of which some are reserved.
+for release in ["kv", "old", "pinned"]:
+    run("helm", "uninstall", release)
+small = json.dumps({"status": {"allocatable": {"cpu": "1930m", "memory": "3Gi"}}})
+for zone in "abc":
+    run("kubectl", "patch", f"node/node-{zone}", "--subresource=status", "-p", small)
+run("kubectl", "taint", "node", "node-a", "dedicated=quorate:NoSchedule")
+run("kubectl", "delete", "pods", "--all", "--force")
+run("kubectl", "apply", "-f", DEPLOY / "agents.yaml")
+agents = ["pods", "-l", "app.kubernetes.io/name=quorate-agent", "--field-selector=spec.nodeName!="]
+until("three agents are scheduled", lambda: len(get(*agents)["items"]) == 3)
+print("the agents fit machines with two cores, also reserved ones")

@@ -14,6 +14,9 @@ SCRATCH = Path(os.environ["SCRATCH"])
 DEPLOY = Path(__file__).resolve().parent.parent
 HANG_LIMIT_S = 120
 
+# Parsed JSON or YAML.
+Object = dict[str, Any]
+
 
 class Failed(Exception):
     """A command has exited with an error."""

@@ -6,7 +6,6 @@ import itertools
 import json
 import os
 import re
-import signal
 import ssl
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -14,8 +13,10 @@ from contextlib import closing
 
 import yaml
 
-from common import DEPLOY, QUORATE, SCRATCH, Failed, background, fetch, refusal, run, until
-from hosts import Host, create_network, volume
+from authority import Authority
+from common import DEPLOY, QUORATE, SCRATCH, Failed, Object, background, refusal, run, until
+from hosts import Host, create_network
+from pods import Pod, decoded
 
 PODS = 5
 VALUES = {"replicas": PODS, "users": {"app": {"grants": [{"role": "write", "prefix": "app:"}]}}}
@@ -28,42 +29,33 @@ def render():
     return {(it["kind"], it["metadata"]["name"]): it for it in yaml.safe_load_all(text) if it}
 
 
-def secret(chart, name):
-    return {key: base64.b64decode(it).decode() for key, it in chart["Secret", name]["data"].items()}
+def find(kind: str, name: str) -> Object | None:
+    return CHART.get((kind, name))
 
 
-def write_volume(name, files):
-    for file, text in files.items():
-        (volume(name) / file).write_text(text)
+def secret(name: str) -> dict[str, str]:
+    return decoded(CHART["Secret", name])
 
 
-def run_init_job() -> None:
-    [container] = CHART["Job", "kv-init-1"]["spec"]["template"]["spec"]["containers"]
-    pod = Host(PODS + 1, NAMES, container["command"], {})
-    for mount in container["volumeMounts"]:
-        pod.mount(volume(mount["name"]), mount["mountPath"], mount["readOnly"])
-    pod.start()
-    pod.wait()
+def start(name: str, number: int, workload: Object) -> Host:
+    pod = PODS_BY_NAME[name] = Pod(name, number, workload["spec"]["template"]["spec"])
+    pod.update_volumes(find)
+    for container in pod.spec.get("initContainers", []):
+        host = pod.start(container)
+        host.wait()
+        host.disconnect()
+    [container] = pod.spec["containers"]
+    return pod.start(container)
 
 
-def create_pod(number):
-    [variable] = CONTAINER["env"]
-    assert variable["valueFrom"] == {"fieldRef": {"fieldPath": "metadata.name"}}
-    command = [it.replace(f"$({variable['name']})", f"kv-{number}") for it in CONTAINER["command"]]
-    pod = Host(number, NAMES, command, {})
-    for mount in CONTAINER["volumeMounts"]:
-        is_shared = mount.get("readOnly", False)
-        name = mount["name"] if is_shared else f"{mount['name']}-{number}"
-        pod.mount(volume(name), mount["mountPath"], is_shared)
-    pod.start()
-    return pod
+def create_pod(number: int) -> Host:
+    return start(f"kv-{number}", number, CHART["StatefulSet", "kv"])
 
 
-def await_probes(pod):
-    ports = {port["name"]: port["containerPort"] for port in CONTAINER["ports"]}
+def await_probes(host: Host) -> None:
+    pod = PODS_BY_NAME[host.name.replace("host", "kv-")]
     for probe in ["startupProbe", "livenessProbe", "readinessProbe"]:
-        get = CONTAINER[probe]["httpGet"]
-        until(probe, lambda: fetch(f"http://{pod.address}:{ports[get['port']]}{get['path']}"))
+        until(probe, lambda: pod.passes(probe))
 
 
 def check_tools(address):
@@ -120,21 +112,31 @@ def finish_step(what):
 
 
 def rotate(pods):
-    certificates = {name: text for name, text in NEXT.items() if re.match(r"n\d", name)}
-    steps = [{"ca.crt": CA.read_text()}, certificates, {"ca.crt": NEXT["ca.crt"]}]
-    for count, files in enumerate(steps, 1):
-        write_volume("certs", files)
-        for pod in pods:
-            pod.process.send_signal(signal.SIGHUP)
-            until("it reloads", lambda: pod.log.read_text().count("reloaded cert") == count)
+    certificates = {}
+    for node in (f"n{number}" for number in range(1, PODS + 1)):
+        names = [f"{node}.node.quorate.internal", "node.quorate.internal", "kv"]
+        key, usages = secret("kv-nodes")[f"{node}.key"], ["serverAuth", "clientAuth"]
+        certificates[f"{node}.crt"] = NEXT.issue(key, names, [BALANCER], usages)
+    for files in [{"ca.crt": CA.read_text()}, certificates, {"ca.crt": NEXT.certificate}]:
+        before = [reloads(pod) for pod in pods]
+        for name, text in files.items():
+            CHART["Secret", "kv-nodes"]["data"][name] = base64.b64encode(text.encode()).decode()
+        for pod in PODS_BY_NAME.values():
+            pod.update_volumes(find)
+        for pod, count in zip(pods, before):
+            until("it reloads", lambda: reloads(pod) > count)
     for number, pod in enumerate(pods, 1):
-        assert ssl.get_server_certificate((pod.address, 7201)) == NEXT[f"n{number}.crt"]
+        assert ssl.get_server_certificate((pod.address, 7201)) == certificates[f"n{number}.crt"]
+
+
+def reloads(pod: Host) -> int:
+    return pod.log.read_text().count("reloaded ")
 
 
 def operate(pods):
     finish_step("start")
     rotate(pods)
-    finish_step("new CA and certificates by SIGHUP")
+    finish_step("new CA and certificates")
     assert not errors, errors
     for pod in reversed(pods):
         pod.process.terminate()
@@ -149,30 +151,22 @@ def operate(pods):
     finish_step(run(QUORATE, "cluster", "wait", "n4", "n5").strip())
 
 
-# Each rendering has a new CA.
-CHART, NEXT = render(), secret(render(), "kv-nodes")
-SET = CHART["StatefulSet", "kv"]["spec"]
-NAMES = [f"kv-{n}.{SET['serviceName']}.default.svc.cluster.local" for n in range(1, PODS + 1)]
-[CONTAINER] = SET["template"]["spec"]["containers"]
-TOKEN = secret(CHART, "kv-user-app")["token"]
-CA.write_text(secret(CHART, "kv-user-app")["ca.crt"] + NEXT["ca.crt"])
+CHART, NEXT = render(), Authority("next")
+PODS_BY_NAME: dict[str, Pod] = {}
+TOKEN = secret("kv-user-app")["token"]
+CA.write_text(secret("kv-user-app")["ca.crt"] + NEXT.certificate)
 TLS = ssl.create_default_context(cafile=CA)
-os.environ.update(QUORATE_TLS_CA=str(CA), QUORATE_TOKEN=secret(CHART, "kv-user-admin")["token"])
+os.environ.update(QUORATE_TLS_CA=str(CA), QUORATE_TOKEN=secret("kv-user-admin")["token"])
 os.environ["QUORATE_CLUSTER"] = f"{BALANCER}:7101"
 done, acknowledged, errors = threading.Event(), [], []
 
 create_network()
-for source in SET["template"]["spec"]["volumes"]:
-    if "secret" in source:
-        write_volume(source["name"], secret(CHART, source["secret"]["secretName"]))
-    else:
-        write_volume(source["name"], CHART["ConfigMap", source["configMap"]["name"]]["data"])
 balancer = re.sub(r"n(\d):", r"192.0.2.\1:", (DEPLOY / "haproxy.cfg").read_text())
 (SCRATCH / "haproxy.cfg").write_text(balancer)
 
 try:
     founders = [create_pod(number) for number in [1, 2, 3]]
-    run_init_job()
+    start("init", 100, CHART["Job", "kv-init-1"]).wait()
     for founder in founders:
         await_probes(founder)
     with background("haproxy", "-q", "-n", 256, "-f", "haproxy.cfg"), ThreadPoolExecutor(4) as pool:

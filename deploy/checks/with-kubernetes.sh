@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command against a throwaway Kubernetes control plane with one node in each of three zones.
-# There is no kubelet: pods are admitted and scheduled, but never start. Needs root.
+# There is no kubelet: pods are admitted and scheduled, and start only if the command uses
+# kubelet.py. Needs root.
 set -euo pipefail
 
 if [ $$ != 1 ]; then

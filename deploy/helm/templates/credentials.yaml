@@ -2,26 +2,30 @@
 {{- if not .Values.credentials.existingSecret }}
 {{- $name := .Release.Name }}
 {{- $namespace := .Release.Namespace }}
+{{- $kept := (lookup "v1" "Secret" $namespace (print $name "-ca")).data | default dict }}
 {{- $ca := "" }}
-{{- with lookup "v1" "Secret" $namespace (print $name "-ca") }}
-  {{- $ca = buildCustomCert (get .data "ca.crt") (get .data "ca.key") }}
-{{- else }}
-  {{- $ca = genCAWithKey (print $name " CA") 3650 (genPrivateKey "ecdsa") }}
+{{- if not (include "quorate.issuer" .) }}
+  {{- if hasKey $kept "ca.key" }}
+    {{- $ca = buildCustomCert (get $kept "ca.crt") (get $kept "ca.key") }}
+  {{- else }}
+    {{- $ca = genCAWithKey (print $name " CA") 3650 (genPrivateKey "ecdsa") }}
+  {{- end }}
+  {{- $_ := set $kept "ca.crt" (b64enc $ca.Cert) }}
+  {{- $_ := set $kept "ca.key" (b64enc $ca.Key) }}
 {{- end }}
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ $name }}-ca
-  labels: {{ include "quorate.labels" . }}
-data:
-  ca.crt: {{ b64enc $ca.Cert }}
-  ca.key: {{ b64enc $ca.Key }}
+{{- $keep := pick $kept "ca.crt" "ca.key" }}
 
 {{- $users := dict }}
 {{- range $user, $settings := .Values.users }}
 {{- $secret := print $name "-user-" $user }}
-{{- $token := lookup "v1" "Secret" $namespace $secret | dig "data" "token" "" | b64dec | default (randAlphaNum 43) }}
-{{- $_ := set $users $user (merge (dict "tokens" (list (print "sha256:" (sha256sum $token)))) $settings) }}
+{{- $copy := print $user ".token" }}
+{{- $token := lookup "v1" "Secret" $namespace $secret | dig "data" "token" "" }}
+{{- /* At an upgrade, a missing Secret asks for a new token. */}}
+{{- if $.Release.IsInstall }}{{ $token = $token | default (get $kept $copy) }}{{ end }}
+{{- $token = b64dec $token | default (randAlphaNum 43) }}
+{{- $_ := set $keep $copy (b64enc $token) }}
+{{- $hashes := list (print "sha256:" (sha256sum $token)) }}
+{{- $_ := set $users $user (merge (dict "tokens" $hashes) $settings) }}
 ---
 apiVersion: v1
 kind: Secret
@@ -29,34 +33,53 @@ metadata:
   name: {{ quote $secret }}
   labels: {{ include "quorate.labels" $ }}
 data:
-  ca.crt: {{ b64enc $ca.Cert }}
+  {{- with $ca }}
+  ca.crt: {{ b64enc .Cert }}
+  {{- end }}
   token: {{ b64enc $token }}
 {{- end }}
+---
+# Outlives the release, as the volumes do, so that clients can use a reinstalled cluster.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-ca
+  labels: {{ include "quorate.labels" . }}
+  annotations: {helm.sh/resource-policy: keep}
+data: {{ toJson $keep }}
 
-{{- $service := printf "%s.%s.svc" $name $namespace }}
-{{- $hosts := list "node.quorate.internal" "localhost" $name (print $name "." $namespace) $service (print $service "." .Values.clusterDomain) }}
-{{- $hosts = concat $hosts .Values.credentials.hosts }}
-{{- $inputs := list .Values.credentials $ca.Cert | toJson | sha256sum }}
 {{- $installed := lookup "v1" "Secret" $namespace (print $name "-nodes") }}
-{{- $kept := dict }}
-{{- if eq $inputs (dig "metadata" "annotations" "checksum/inputs" "" $installed) }}
-  {{- $kept = $installed.data }}
-{{- end }}
+{{- $notes := dig "metadata" "annotations" dict $installed }}
+{{- $keyGeneration := dig "keyGeneration" 1 .Values.credentials | toString }}
+{{- $hasKeys := eq $keyGeneration (dig "quorate/key-generation" "1" $notes) }}
+{{- $files := ternary ($installed.data | default dict) dict $hasKeys }}
+{{- $inputs := list .Values.credentials (get $keep "ca.crt") | toJson | sha256sum }}
+{{- $renews := ne $inputs (get $notes "checksum/inputs") }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $name }}-nodes
   labels: {{ include "quorate.labels" . }}
-  annotations: {checksum/inputs: {{ quote $inputs -}} }
+  annotations:
+    checksum/inputs: {{ quote $inputs }}
+    quorate/key-generation: {{ quote $keyGeneration }}
 data:
-  ca.crt: {{ b64enc $ca.Cert }}
   users.yaml: {{ dict "users" $users | toYaml | b64enc }}
+  {{- if $ca }}
+  ca.crt: {{ b64enc $ca.Cert }}
   {{- range include "quorate.members" . | fromJsonArray }}
   {{- $node := printf "n%d" (int .id) }}
-  {{- $own := list (print $node ".node.quorate.internal") (trimSuffix ":7101" .grpc) }}
-  {{- $new := genSignedCertWithKey $node (list "127.0.0.1") (concat $own $hosts) (int $.Values.credentials.days) $ca (genPrivateKey "ecdsa") }}
-  {{ $node }}.crt: {{ get $kept (print $node ".crt") | default (b64enc $new.Cert) }}
-  {{ $node }}.key: {{ get $kept (print $node ".key") | default (b64enc $new.Key) }}
+  {{- $key := get $files (print $node ".key") | b64dec | default (genPrivateKey "ecdsa") }}
+  {{- $certificate := get $files (print $node ".crt") | b64dec }}
+  {{- if or $renews (not $certificate) }}
+    {{- $names := include "quorate.dnsNames" (dict "root" $ "member" .) | fromJsonArray }}
+    {{- $days := int $.Values.credentials.days }}
+    {{- $new := genSignedCertWithKey $node (list "127.0.0.1" "::1") $names $days $ca $key }}
+    {{- $certificate = $new.Cert }}
+  {{- end }}
+  {{ $node }}.crt: {{ b64enc $certificate }}
+  {{ $node }}.key: {{ b64enc $key }}
+  {{- end }}
   {{- end }}
 {{- end }}

@@ -20,40 +20,7 @@ spec:
       labels: {{ $labels }}
     spec:
       restartPolicy: OnFailure
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
-      tolerations: {{ toJson .Values.tolerations }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile: {type: RuntimeDefault}
-      containers:
-        - name: init
-          image: {{ print .Values.image.repository ":" (.Values.image.tag | default .Chart.AppVersion) | quote }}
-          command:
-            - /usr/local/bin/quorate
-            - cluster
-            - init
-            - --cluster={{ $first.grpc }}
-            - --tls-ca=/etc/quorate/certs/ca.crt
-            - --tls-cert=/etc/quorate/certs/n{{ int $first.id }}.crt
-            - --tls-key=/etc/quorate/certs/n{{ int $first.id }}.key
-          resources:
-            requests: {cpu: 10m, memory: 64Mi}
-            limits: {memory: 64Mi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: certs, mountPath: /etc/quorate/certs, readOnly: true}
-      volumes:
-        - name: certs
-          secret:
-            secretName: {{ .Values.credentials.existingSecret | default (print $name "-nodes") | quote }}
-            defaultMode: 0440
+      {{- $arguments := list "cluster" "init" (print "--cluster=" $first.grpc) }}
+      {{- $job := dict "root" . "name" "init" "id" $first.id "arguments" $arguments }}
+      {{- include "quorate.jobPod" $job | nindent 6 }}
 {{- end }}

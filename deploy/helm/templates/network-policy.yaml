@@ -14,6 +14,8 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ include "quorate.initLabels" . }}
+        - podSelector:
+            matchLabels: {{ include "quorate.guardLabels" . }}
       ports: [{port: 7101}]
   egress:
     - to: [{{ toJson $nodes }}]

@@ -21,6 +21,9 @@ metadata:
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}
+  {{- if .Values.ipv6 }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   selector: {{ include "quorate.labels" . }}
   ports:
     {{- range $name, $port := dict "grpc" 7101 "http" 7201 "redis" 6379 }}

@@ -1,0 +1,64 @@
+{{/*
+Where the credentials are. `--reuse-values` omits the defaults that an installed chart did not
+have, so templates read newer values with `dig`.
+*/}}
+
+{{/* Not empty if cert-manager issues the certificates. */}}
+{{- define "quorate.issuer" -}}
+{{ with dig "certManager" "issuerRef" dict .Values.credentials }}{{ toJson . }}{{ end }}
+{{- end }}
+
+{{- define "quorate.nodesSecret" -}}
+{{ .Values.credentials.existingSecret | default (print .Release.Name "-nodes") }}
+{{- end }}
+
+{{- define "quorate.caSecret" -}}
+{{- if and (include "quorate.issuer" .) (not .Values.credentials.existingSecret) }}
+  {{- print .Release.Name "-1-tls" }}
+{{- else }}
+  {{- include "quorate.nodesSecret" . }}
+{{- end }}
+{{- end }}
+
+{{/* Takes root, pod and id. Gives the `secret` with that node's files, and their `stem` in it. */}}
+{{- define "quorate.identity" -}}
+{{- if include "quorate.issuer" .root }}
+  {{- dict "secret" (printf "%s-%d-tls" .root.Release.Name (int .pod)) "stem" "tls" | toJson }}
+{{- else }}
+  {{- dict "secret" (include "quorate.nodesSecret" .root) "stem" (print "n" (int .id)) | toJson }}
+{{- end }}
+{{- end }}
+
+{{/*
+Takes root and a suffix, crt or key. Gives volume sources with a file POD.SUFFIX for each pod.
+They include pods that do not exist yet, in blocks of 16, so that scaling rarely restarts pods.
+*/}}
+{{- define "quorate.filesOfPods" -}}
+{{- $root := .root }}
+{{- $items := dict }}
+{{- range $index := until (int (mul 16 (div (add $root.Values.replicas 15) 16))) }}
+  {{- $pod := add1 $index }}
+  {{- $id := get $root.Values.ids (toString $pod) | default $pod }}
+  {{- $own := include "quorate.identity" (dict "root" $root "pod" $pod "id" $id) | fromJson }}
+  {{- $path := printf "%s-%d.%s" $root.Release.Name $pod $.suffix }}
+  {{- $item := dict "key" (print $own.stem "." $.suffix) "path" $path }}
+  {{- $_ := set $items $own.secret (append (get $items $own.secret | default list) $item) }}
+{{- end }}
+{{- $sources := list }}
+{{- range $name, $files := $items }}
+  {{- $secret := dict "name" $name "optional" true "items" $files }}
+  {{- $sources = append $sources (dict "secret" $secret) }}
+{{- end }}
+{{- toYaml $sources }}
+{{- end }}
+
+{{/* Takes root and member. Gives the DNS names of its certificate, as a JSON list. */}}
+{{- define "quorate.dnsNames" -}}
+{{- $name := .root.Release.Name }}
+{{- $short := print $name "." .root.Release.Namespace }}
+{{- $node := printf "n%d.node.quorate.internal" (int .member.id) }}
+{{- $own := list $node (trimSuffix ":7101" .member.grpc) "node.quorate.internal" "localhost" }}
+{{- $full := print $short ".svc." .root.Values.clusterDomain }}
+{{- $service := list $name $short (print $short ".svc") $full }}
+{{- concat $own $service .root.Values.credentials.hosts | toJson }}
+{{- end }}

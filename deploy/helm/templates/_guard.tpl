@@ -1,0 +1,90 @@
+{{/*
+A job that must pass before an upgrade or rollback. Takes:
+
+  root, event  The chart's context, and upgrade or rollback.
+  rule         Ends the job's name, which Helm's error shows.
+  weight, pod  Its place among the hooks, and its pod's spec.
+*/}}
+{{- define "quorate.hook" -}}
+{{- $labels := include "quorate.guardLabels" .root }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ trunc 32 .root.Release.Name | trimSuffix "." }}-{{ .event }}-{{ .rule }}
+  labels: {{ $labels }}
+  annotations:
+    helm.sh/hook: pre-{{ .event }}
+    helm.sh/hook-weight: {{ quote .weight }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  # Allows for pulling the image.
+  activeDeadlineSeconds: {{ add (include "quorate.guardSeconds" .root) 240 }}
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels: {{ $labels }}
+    spec:
+      restartPolicy: Never
+      {{- nindent 6 .pod }}
+{{- end }}
+
+{{- define "quorate.guardSeconds" -}}
+{{ .Values.guard | default dict | dig "timeoutSeconds" 30 | int }}
+{{- end }}
+
+{{/*
+A hook that fails unless all members of the cluster are up and at rest. Takes root, event, rule and:
+
+  id       The id of pod 1's node, whose certificate the job uses.
+  members  Nodes that must be members.
+  without  Numbers of pods that the job cannot reach, because their names lead to its own loopback.
+           It then passes only if none of them is a member.
+*/}}
+{{- define "quorate.guard" -}}
+{{- $root := .root }}
+{{- $seeds := list }}
+{{- range include "quorate.members" $root | fromJsonArray }}
+  {{- $seeds = append $seeds .grpc }}
+{{- end }}
+{{- $timeout := print "--timeout-ms=" (include "quorate.guardSeconds" $root) "000" }}
+{{- $flags := list (print "--cluster=" (join "," $seeds)) $timeout }}
+{{- $arguments := concat (list "cluster" "wait") (.members | default list) $flags }}
+{{- $job := dict "root" $root "name" "guard" "id" .id "arguments" $arguments }}
+{{- $pod := include "quorate.jobPod" $job }}
+{{- $names := list }}
+{{- range .without }}
+  {{- $host := printf "%s-%d.%s" $root.Release.Name . (include "quorate.peerDomain" $root) }}
+  {{- $names = append $names $host }}
+{{- end }}
+{{- with $names }}
+  {{- $pod = print $pod "\nhostAliases:\n" (dict "ip" "127.0.0.1" "hostnames" . | list | toYaml) }}
+{{- end }}
+{{- include "quorate.hook" (merge (dict "pod" $pod "weight" (ternary 1 2 (empty $names))) .) }}
+{{- end }}
+
+{{/*
+A pod in which the new image validates the new settings. All pods share the node files, so an
+invalid setting would keep any pod from restarting.
+*/}}
+{{- define "quorate.settingsPod" -}}
+{{- $founders := include "quorate.founders" . }}
+{{- $cluster := omit (include "quorate.cluster" . | fromJson) "tls" "users" }}
+{{- include "quorate.podBasics" . }}
+containers:
+  - name: guard
+    {{- include "quorate.containerBasics" . | nindent 4 }}
+    command:
+      - /usr/local/bin/quorate
+      - serve
+      - --check
+      - --id={{ (fromJsonArray $founders | first).id | int }}
+      - {{ print "--set=members=" $founders | quote }}
+      - {{ print "--set=cluster=" (toJson $cluster) | replace "$" "$$" | quote }}
+    terminationMessagePolicy: FallbackToLogsOnError
+    resources:
+      requests: {cpu: 10m, memory: 64Mi}
+      limits: {memory: 64Mi}
+{{- end }}
