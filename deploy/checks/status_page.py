@@ -18,6 +18,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "tests" / "upgrade"))
 from nodes import free_addresses  # noqa: E402
 
 RACK = "<b>rack</b> & 1"
+KEY = "<i>key</i>"
 POSITIVE = re.compile("[1-9]")
 
 
@@ -33,7 +34,8 @@ def send_load(done):
 
 
 def cell(page, row, column):
-    found = page.get_by_role("row").filter(has=page.get_by_text(row, exact=True))
+    found = page.locator("#members, #requests, #repair").get_by_role("row")
+    found = found.filter(has=page.get_by_text(row, exact=True))
     return found.get_by_role("cell").nth(column)
 
 
@@ -63,6 +65,14 @@ def drive(page, stack, nodes):
     expect(page.locator("#ring")).to_contain_text("2 of 3 up")
     expect(cell(page, "Hints stored", 2)).to_have_text(POSITIVE)
     expect(cell(page, GRPC[2], 5)).to_have_text("pending")
+    get = [QUORATE, "get", KEY, "--level=all", "--node=2", *CLIENT]
+    assert subprocess.run(get, capture_output=True).returncode == 1
+    expect(page.locator("#slow")).to_contain_text("no answer from n3 (down)")
+    expect(page.locator("#slow")).not_to_contain_text(KEY)
+    page.reload()
+    log_in(page, (SCRATCH / "admin.token").read_text().strip())
+    subprocess.run(get, capture_output=True)
+    expect(page.locator("#slow")).to_contain_text(KEY)
     screenshot(page, "down")
     start(stack, 3)
     expect(cell(page, GRPC[2], 1)).to_have_text("up")
