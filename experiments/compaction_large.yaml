@@ -7,7 +7,7 @@
 # Expected: the same order as with 30 MB. Leveled compaction keeps the fewest old versions, and
 # size-tiered compaction writes least.
 #
-# Duration: 45 minutes or more. A trial needs up to 12 GB of disk.
+# Duration: up to 90 minutes. A trial needs up to 12 GB of disk.
 name: compaction_large
 question: With 3 GB, which compaction strategy writes least at equal space amplification?
 answer: {tradeoff: [space_amplification, write_amplification]}
