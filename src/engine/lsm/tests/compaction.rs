@@ -1,8 +1,10 @@
 //! Jobs: what they must not do, what they leave, and what readers see meanwhile.
 
 use super::*;
+use crate::disk::Faulty;
 use crate::lsm::compaction::{self, Schedule};
 use crate::lsm::version::Version;
+use quorate_faults::DiskFault;
 use std::collections::BTreeSet;
 use std::os::unix::fs::MetadataExt;
 use std::time::Instant;
@@ -153,7 +155,11 @@ fn filters_answer_for_absent_keys_and_the_cache_for_read_ones() {
     let dir = folder();
     drop(level0(dir.path()));
     let options = Options { cache_bytes: 1 << 20, ..options() };
-    let lsm = open_with(options, dir.path(), Box::new(Idle)).unwrap();
+    let disk = Arc::new(Faulty::new(Arc::new(Real), 1, false));
+    let folder = Folder::new(disk.clone(), dir.path());
+    let lsm = Lsm::open_with(folder, options, Box::new(Idle), Salvage::No).unwrap();
+    // With any fault, a peek does not use the page cache.
+    disk.set(DiskFault { full: true, ..DiskFault::default() }).unwrap();
     assert_eq!(lsm.peek(b"q").unwrap(), Peek::Absent, "table 1 covers it, its filter does not");
     assert_eq!(lsm.peek(b"zz").unwrap(), Peek::Absent, "behind every table");
     assert_eq!(lsm.stats().bloom_negatives, 1);
