@@ -20,7 +20,7 @@ cluster:
 workload: {base: a, request_distribution: uniform, field_count: 1, field_length: 1000}
 records: 5000
 load: {mode: open, rate: 1000, arrival: poisson}
-phases: {settle_s: 0, warm_up_s: 0.5, measure_s: 4}
+phases: {settle_s: 0, warm_up_s: 0.5, measure_s: 6.5}
 faults:
   - join: {at_s: 0.2}
 repeats: 6
