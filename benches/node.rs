@@ -21,8 +21,8 @@ struct Cluster {
     disks: Vec<HashMap<Bytes, Bytes>>,
     inputs: VecDeque<(usize, Input)>,
     effects: Vec<Effect>,
-    /// Timers that are due at some time, for the nodes to sweep their tables.
-    timers: BTreeMap<(u64, usize), Input>,
+    /// By their time, their node and their kind.
+    timers: BTreeMap<(u64, usize, usize), Input>,
     now: Now,
     steps: u64,
     replies: u64,
@@ -77,13 +77,12 @@ impl Cluster {
             cluster.effects = effects;
             cluster.perform(index);
         }
-        cluster.timers.clear();
         cluster.drain();
         assert!(cluster.nodes.iter().all(Node::is_ready));
         cluster
     }
 
-    /// Only sweeps fire: heartbeats would measure the detector instead.
+    /// All timers fire, or a node would take itself for suspended. They are rare beside requests.
     fn perform(&mut self, index: usize) {
         for effect in self.effects.drain(..) {
             match effect {
@@ -110,7 +109,7 @@ impl Cluster {
                 Effect::Reply { reply: Reply::Failed(failure), .. } => panic!("{failure}"),
                 Effect::Reply { .. } => self.replies += 1,
                 Effect::Timer { at_us, timer } => {
-                    self.timers.insert((at_us, index), Input::Timer(timer));
+                    self.timers.insert((at_us, index, timer as usize), Input::Timer(timer));
                 }
                 Effect::Expire { .. } | Effect::Topology(_) | Effect::Event(_) => {}
             }
@@ -135,7 +134,7 @@ impl Cluster {
             if entry.key().0 > self.now.mono_us {
                 break;
             }
-            let ((_, index), input) = entry.remove_entry();
+            let ((_, index, _), input) = entry.remove_entry();
             self.inputs.push_back((index, input));
         }
         self.inputs.push_back((coordinator, Input::Client { tag: 1, request }));
