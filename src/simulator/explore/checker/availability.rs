@@ -4,9 +4,11 @@ use super::{Checker, Claim, RECOVERY_US, VersionOrder};
 use crate::explore::active_faults::ActiveFaults;
 use crate::scenario::SentRequest;
 use crate::world::World;
+use quorate_api::jobs::Job;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Level, Operation, Refused};
 use quorate_protocol::Health::Unheard;
+use quorate_protocol::Node;
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
 
@@ -214,6 +216,7 @@ impl Checker {
             .ids()
             .filter_map(|id| world.node(id).filter(|node| node.is_bootstrapping()))
             .map(|node| BOOTSTRAP_US + node.counters().streamed_bytes * 1_000_000 / bytes_per_s)
+            .map(|us| us + budget_us(world))
             .fold(RECOVERY_US, u64::max);
         // An empty node begins anew when ranges move.
         let began_us = if recovery_us > RECOVERY_US { world.moved_us } else { 0 };
@@ -235,6 +238,19 @@ impl Checker {
             && is_member(world, request.node)
             && state.is_some_and(|state| state.next.is_none())
     }
+}
+
+/// The longest that a low `background_kib_per_s` has held up the streaming of a node. A source also
+/// pays for the stale questions that a held link delivers.
+fn budget_us(world: &World) -> u64 {
+    let Some(kib_per_s) = world.files.extras.limits.background_kib_per_s else { return 0 };
+    let paid = |node: &Node| {
+        let costs = node.job_costs().into_iter();
+        let streamed = costs.filter(|it| matches!(it.0, Job::StreamIn | Job::StreamOut));
+        streamed.map(|(_, it)| it.read.bytes + 256 * it.read.records).sum::<u64>()
+    };
+    let most = world.ids().filter_map(|id| world.node(id)).map(paid).max();
+    most.unwrap_or(0) * 1_000_000 / (kib_per_s << 10)
 }
 
 /// Whether no packet was very late since well before the request.

@@ -97,8 +97,11 @@ impl Claim {
             let is_plain = self.level == self.level.plain();
             let part = owners.iter().filter(|it| is_plain || center(it) == center(owner));
             let n = part.clone().count();
-            let needed =
-                if is_plain { self.level.needed(n) } else { self.within(world, center(owner), n) };
+            let needed = if is_plain {
+                self.level.within(n).needed(n)
+            } else {
+                self.within(world, center(owner), n)
+            };
             part.filter(|it| counts(**it)).count() + others >= needed
         })
     }
