@@ -102,7 +102,7 @@ load:
 phases:
   settle_s: 0.0
   warm_up_s: 0.5
-  measure_s: 4.0
+  measure_s: 6.5
 matrix:
   strategies.partitioning:
   - vnodes:
