@@ -13,7 +13,19 @@ impl NodeConfig {
         self.wildcard_addresses()
             .chain(self.unprotected())
             .chain(self.cluster.warnings(nodes))
+            .chain(self.few_ranges())
             .collect()
+    }
+
+    /// An experiment derives its splits, so only a node file is warned.
+    fn few_ranges(&self) -> Option<OutOfRange> {
+        let splits = self.cluster.strategies.partitioning.settings().get("splits")?.as_array()?;
+        let (members, n) = (self.members.len(), self.cluster.replication.n);
+        let allowed = "several for each node, from `quorate cluster splits`: a cluster cannot \
+                       change them later, and keys with a common prefix would fill a few nodes";
+        let field = "cluster.strategies.partitioning.ranges.splits";
+        let is_few = splits.is_empty() || members > n && splits.len() + 1 < members;
+        is_few.then(|| OutOfRange::new(field, format!("a list of {}", splits.len()), allowed))
     }
 
     /// Members at an address such as `0.0.0.0`, which other hosts cannot connect to.
@@ -34,6 +46,7 @@ impl ClusterConfig {
         all.into_iter()
             .flatten()
             .chain(self.small_buffers())
+            .chain(self.large_buffers())
             .chain(self.overridden_sizes())
             .chain(self.suspended_removal(nodes))
             .collect()
@@ -59,6 +72,17 @@ impl ClusterConfig {
         let (found, least) = (self.limits.buffer_mib, (32 * self.limits.value_bytes) >> 20);
         let allowed = format!("at least {least}, so that the largest values fit");
         (found < least).then(|| OutOfRange::new("cluster.limits.buffer_mib", found, allowed))
+    }
+
+    /// Buffers come on top of the memory, for which the manual allows half as much again.
+    fn large_buffers(&self) -> Option<OutOfRange> {
+        let (found, buffer) = (self.limits.memory_mib?, self.limits.buffer_mib as u64);
+        let allowed = format!(
+            "at least {}, or less `value_bytes` or `buffer_mib`: with {buffer} MiB of buffers, \
+             the node can take more than 1.5 times its memory",
+            2 * buffer
+        );
+        (found < 2 * buffer).then(|| OutOfRange::new("cluster.limits.memory_mib", found, allowed))
     }
 
     fn rare_heartbeats(&self, nodes: usize) -> Option<OutOfRange> {

@@ -16,6 +16,7 @@ mod placing;
 mod recovery;
 mod redis;
 mod replies;
+mod reservations;
 mod search;
 mod timers;
 mod traces;
@@ -102,6 +103,7 @@ pub struct State {
     sessions: Sessions,
     redis: crate::redis::Clients,
     waiting: Waiting,
+    reserved: reservations::Reservations,
     timers: Timers,
     effects: Vec<Effect>,
     /// An empty buffer that `carry_out` swaps with `effects`, to keep its capacity.
@@ -143,7 +145,8 @@ impl State {
     /// `effects` are those of the node's start. The first round carries them out.
     pub fn new(effects: Vec<Effect>, memory: Arc<crate::budget::Memory>) -> Self {
         let redis = crate::redis::Clients::new(Arc::clone(&memory));
-        State { effects, redis, sessions: Sessions::new(memory), ..State::default() }
+        let reserved = reservations::Reservations::new(Arc::clone(&memory));
+        State { effects, redis, reserved, sessions: Sessions::new(memory), ..State::default() }
     }
 }
 
@@ -373,7 +376,7 @@ impl Driver {
             self.reply(tag, Reply::Failed(Failure::Overloaded { what }));
         } else if kind == Kind::Get && self.state.waiting.len() < self.node.in_flight_limit() {
             match self.state.waiting.join(tag, request) {
-                Some(request) => self.step(Input::Client { tag, request }),
+                Some(request) => self.begin_read(tag, request),
                 None => self.state.stats.coalesced += 1,
             }
         } else {
@@ -399,6 +402,7 @@ impl Driver {
                 self.apply(effect);
             }
             self.state.spare = effects;
+            self.begin_waiting_reads();
         }
     }
 
@@ -664,6 +668,7 @@ impl Driver {
             is_purging: self.node.is_purging(),
             is_fenced: self.node.is_fenced(),
             jobs: self.node.running_jobs(),
+            scanned_records: self.node.scanned_records(),
             job_costs: self.node.job_costs(),
             due_bytes: self.node.due_bytes(),
             warnings: self.warnings(),

@@ -69,13 +69,18 @@ pub fn detach(mut request: Request, frame_bytes: usize, waiting: usize) -> Reque
 }
 
 pub fn fields(request: &mut Request) -> impl Iterator<Item = &mut Bytes> {
+    let mut bounds = None;
     let of_put = match &mut request.operation {
         Operation::Put { value, content_type, .. } => [Some(value), Some(content_type)],
-        Operation::Scan(scan) => [Some(&mut scan.prefix), Some(&mut scan.cursor)],
+        Operation::Scan(scan) => {
+            bounds = Some([&mut scan.start, &mut scan.end]);
+            [Some(&mut scan.prefix), Some(&mut scan.cursor)]
+        }
         Operation::Atomic(atomic) => atomic.operands_mut(),
         _ => [None, None],
     };
-    of_put.into_iter().flatten().chain([&mut request.key]).chain(&mut request.context)
+    let own = of_put.into_iter().flatten().chain(bounds.into_iter().flatten());
+    own.chain([&mut request.key]).chain(&mut request.context)
 }
 
 pub struct Pending {

@@ -31,6 +31,8 @@ const FEW_REPLIES_BYTES: usize = 1 << 20;
 pub struct Memory {
     pub limit: usize,
     held: [AtomicUsize; ROOMS],
+    /// A moving average. Only the driver changes it.
+    reply_bytes: AtomicUsize,
 }
 
 /// A part of the budget, until it is dropped.
@@ -48,7 +50,32 @@ impl Default for Memory {
 
 impl Memory {
     pub fn new(mib: usize) -> Memory {
-        Memory { limit: mib.saturating_mul(1 << 20), held: Default::default() }
+        let (held, reply_bytes) = Default::default();
+        Memory { limit: mib.saturating_mul(1 << 20), held, reply_bytes }
+    }
+
+    /// What the next read will probably return. Its size is known only once it has been read.
+    #[inline]
+    pub fn reply_bytes(&self) -> usize {
+        self.reply_bytes.load(Relaxed)
+    }
+
+    /// Until it has seen some values, a node expects them to have this size.
+    #[must_use]
+    pub fn expecting(self, bytes: usize) -> Memory {
+        Memory { reply_bytes: bytes.into(), ..self }
+    }
+
+    /// The most that one connection may hold in replies.
+    pub fn share_bytes(&self) -> usize {
+        self.limit / REPLIES_PART
+    }
+
+    /// A value of this size was read or written.
+    #[inline]
+    pub fn note_value(&self, bytes: usize) {
+        let before = self.reply_bytes();
+        self.reply_bytes.store(before - before / 8 + bytes / 8, Relaxed);
     }
 
     /// Counts bytes, whether or not they fit.
@@ -66,7 +93,7 @@ impl Memory {
     #[inline]
     pub fn allows_more(&self, room: Room, held: usize) -> bool {
         held <= FEW_REPLIES_BYTES
-            || held <= self.limit / REPLIES_PART
+            || held <= self.share_bytes()
                 && self.held[room as usize].load(Relaxed) <= self.free() / 2
     }
 

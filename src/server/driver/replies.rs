@@ -1,10 +1,10 @@
 //! Hands a reply of the node to all who wait for it.
 
 use super::Driver;
-use crate::waiting::{Pending, Waiter};
+use crate::waiting::{Kind, Pending, Waiter};
 use quorate_api::trace::Trace;
 use quorate_api::{Failure, Reply, Request};
-use quorate_protocol::{ClientTag, Input};
+use quorate_protocol::ClientTag;
 use quorate_strategies::conflict::Shown;
 use quorate_wire::TracedReply;
 
@@ -16,10 +16,14 @@ impl Driver {
     pub(super) fn reply(&mut self, mut tag: ClientTag, reply: Reply) {
         self.collect_steps();
         let leader = tag;
+        self.state.reserved.release(tag);
         while let Some(pending) = self.state.waiting.remove(tag) {
             let trace = self.explain(leader, &pending, &reply);
             let Pending { waiter, kind, since_us, .. } = pending;
             if !matches!(reply, Reply::Failed(_)) {
+                if kind != Kind::Scan {
+                    self.state.reserved.memory.note_value(pending.bytes + bytes(&reply));
+                }
                 self.state.stats.latencies[kind as usize].record(self.now.mono_us - since_us);
             }
             let Some((next, read)) = self.state.waiting.follower(tag) else {
@@ -29,24 +33,31 @@ impl Driver {
             let bytes = bytes(&reply);
             self.state.loaded_bytes += bytes;
             if bytes > SMALL_BYTES && !self.may_load() {
-                return self.read_again(next, read, since_us);
+                // It begins anew, with all that follow it.
+                let again = self.with_time_left(next, read, since_us);
+                return again.into_iter().for_each(|read| self.begin_read(next, read));
             }
             tag = next;
         }
     }
 
-    /// Begins a read, and all that follow it, anew in what is left of its time.
-    fn read_again(&mut self, tag: ClientTag, mut request: Request, since_us: u64) {
+    /// Shortens the timeout of a read that has waited. None: it was refused, for too little is
+    /// left.
+    pub(super) fn with_time_left(
+        &mut self,
+        tag: ClientTag,
+        request: Request,
+        since_us: u64,
+    ) -> Option<Request> {
         let waited_ms = ((self.now.mono_us - since_us) / 1_000) as u32;
         // No longer than usual: a client that has gone must not leave an hour of work behind.
         let timeout_ms = self.node.timeout_ms(&request).min(self.node.usual_timeout_ms());
-        let left_ms = timeout_ms.saturating_sub(waited_ms);
-        if left_ms == 0 {
-            let what = "too many reads ask for this large value at once".to_string();
-            return self.reply(tag, Reply::Failed(Failure::Overloaded { what }));
+        if waited_ms > 0 && waited_ms >= timeout_ms - timeout_ms / 4 {
+            let what = "too many reads of large values wait (`limits.buffer_mib`)".to_string();
+            self.reply(tag, Reply::Failed(Failure::Overloaded { what }));
+            return None;
         }
-        request.timeout_ms = Some(left_ms);
-        self.step(Input::Client { tag, request });
+        Some(Request { timeout_ms: Some(timeout_ms - waited_ms), ..request })
     }
 
     pub(super) fn answer(&mut self, waiter: Waiter, reply: Reply) {

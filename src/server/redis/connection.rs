@@ -11,7 +11,7 @@ use super::pipeline::{Order, Pipeline};
 use super::reply::Value;
 use super::session::Session;
 use super::table::{READ, Scope};
-use crate::budget::Room;
+use crate::budget::{Room, SMALL_BYTES};
 use crate::socket::Stream;
 use bytes::Bytes;
 use quorate_api::atomic::{Report, Status};
@@ -111,10 +111,13 @@ impl Connection {
     }
 
     fn has_room(&self) -> bool {
+        let memory = &self.session.handle.open.memory;
+        // Each open command may bring a value of the usual size.
+        let coming = self.job_bytes + self.weight.div_ceil(READ_WEIGHT) * memory.reply_bytes();
         !self.pipeline.has_barrier()
             && self.weight < self.session.window()
             && self.job_bytes < PIPELINE_BYTES
-            && self.session.handle.open.memory.allows_more(Room::Redis, self.job_bytes)
+            && (coming == 0 || memory.allows_more(Room::Redis, 2 * coming))
             && self.output.contents().len() < self.session.unread_limit()
     }
 
@@ -148,21 +151,42 @@ impl Connection {
                 return false;
             }
             let begun_us = self.begun_us.take().unwrap_or(received_us);
-            let mut rest = self.input.contents();
-            let parsed = self.parser.parse(&mut rest, self.session.limits());
-            let taken = self.input.contents().len() - rest.len();
-            self.input.consume(taken);
-            match parsed {
-                Ok(None) => (self.needs_input, self.begun_us) = (true, Some(begun_us)),
-                Ok(Some(Ok(request))) => self.admit(request, begun_us),
-                Ok(Some(Err(excess))) => self.refuse(self.session.too_large(excess)),
-                Err(error) => {
-                    self.session.is_closing = true;
-                    self.refuse(Error::new(error.to_string()));
-                }
-            }
+            self.parse(begun_us);
             self.run(turn);
         }
+        true
+    }
+
+    fn parse(&mut self, begun_us: u64) {
+        let mut rest = self.input.contents();
+        let parsed = self.parser.parse(&mut rest, self.session.limits());
+        let taken = self.input.contents().len() - rest.len();
+        self.input.consume(taken);
+        match parsed {
+            Ok(None) => (self.needs_input, self.begun_us) = (true, Some(begun_us)),
+            Ok(Some(Ok(request))) => self.admit(request, begun_us),
+            Ok(Some(Err(excess))) => self.refuse(self.session.too_large(excess)),
+            Err(error) => {
+                self.session.is_closing = true;
+                self.refuse(Error::new(error.to_string()));
+            }
+        }
+    }
+
+    /// The memory that [`Self::abandon_request`] may free.
+    pub(super) fn incomplete_bytes(&self) -> usize {
+        let is_large = self.needs_input && self.input.contents().len() > SMALL_BYTES;
+        if is_large && self.session.is_settled() { self.input.capacity() } else { 0 }
+    }
+
+    /// Drops the request that is being received, which gets an error once it has ended.
+    pub(super) fn abandon_request(&mut self) -> bool {
+        let mut rest = self.input.contents();
+        if !self.parser.abandon(&mut rest) {
+            return false;
+        }
+        self.input.consume(self.input.contents().len() - rest.len());
+        self.parse(self.begun_us.unwrap_or_default());
         true
     }
 
@@ -241,11 +265,19 @@ impl Connection {
     pub(super) fn answer(&mut self, turn: &mut Turn, ticket: Ticket, reply: TracedReply) {
         let (silence, reply) = (reply.silence(), reply.reply);
         let held = self.job_bytes + self.output.contents().len();
+        let share = self.session.handle.open.memory.share_bytes();
         let (may_have_written, answered) = match reply {
             Reply::Written { .. } => (true, Ok(Default::default())),
             Reply::Failed(failure) => (failure.outcome() == Outcome::Unknown, Err(failure)),
             Reply::Read(answer) if ticket.is_write => {
                 (Report::unpack(&answer).is_none_or(|it| it.status == Status::Applied), Ok(answer))
+            }
+            Reply::Read(_) if self.pipeline.item(ticket.number).bytes() > share => {
+                let why = format!(
+                    "the reply exceeds {} MiB, a quarter of `limits.buffer_mib`; ask for fewer keys",
+                    share >> 20
+                );
+                (false, Err(Failure::Invalid(why)))
             }
             Reply::Read(_) if !self.session.handle.open.memory.allows_more(Room::Redis, held) => {
                 let what = "this connection's replies exceed its share of `limits.buffer_mib`";

@@ -31,6 +31,8 @@ pub enum Limit {
     Arguments,
     ArgumentBytes,
     RequestBytes,
+    /// The node has no room for it now.
+    Memory,
 }
 
 /// The first limit that a request exceeds.
@@ -70,7 +72,7 @@ impl fmt::Display for ProtocolError {
                 let what = match limit {
                     Limit::Arguments => "multibulk",
                     Limit::ArgumentBytes => "bulk",
-                    Limit::RequestBytes => "request",
+                    Limit::RequestBytes | Limit::Memory => "request",
                 };
                 write!(f, "invalid {what} length {found}; allowed: at most {allowed}")
             }
@@ -103,6 +105,22 @@ impl Parser {
             *self = Parser::default();
         }
         parsed
+    }
+
+    /// Gives up the array that the last call has found incomplete. The next calls discard the rest
+    /// of it. Returns false if there is none.
+    pub fn abandon(&mut self, input: &mut &[u8]) -> bool {
+        let is_open = self.discard.is_none() && self.bytes > 0 && input.starts_with(b"*");
+        let head = is_open.then(|| header(input, ProtocolError::ArrayLength));
+        let Some(Ok(Some((count, at)))) = head else { return false };
+        if is_login(&input[at..self.bytes]) {
+            return false;
+        }
+        let excess = Excess { limit: Limit::Memory, found: input.len(), allowed: 0 };
+        let arguments = count as usize - self.arguments;
+        self.discard = Some(Discard { excess, arguments, bytes: None });
+        *input = &input[self.bytes..];
+        true
     }
 
     fn array(&mut self, input: &mut &[u8], limits: Limits) -> Parsed<Received> {
