@@ -46,7 +46,7 @@ pub struct Trace {
     pub outcome: String,
     /// Oldest first. Of a long series, the middle is left out.
     pub steps: Vec<Step>,
-    /// The replicas that were down, or that still owed an answer at the end.
+    /// The replicas that were down, or that the request has waited for in vain.
     pub unanswered: Vec<Replica>,
 }
 
@@ -205,6 +205,13 @@ impl Trace {
         all.into_iter().map(|(node, (open, us))| (node, open.is_none().then_some(us))).collect()
     }
 
+    /// Whether the request has timed out or hedged after it asked this replica. Otherwise it has
+    /// only ended before the replica could answer.
+    pub fn has_awaited(&self, replica: NodeId) -> bool {
+        let mut later = self.steps.iter().skip_while(|it| it.node != replica || !it.event.asks());
+        self.outcome == "timed_out" || later.any(|it| it.event == Event::Hedge)
+    }
+
     /// As the HTTP API and the command line show it: with its [`Self::summary`], and the key as
     /// text in `key`, or else in `key_base64`.
     pub fn to_json(&self) -> Value {
@@ -218,17 +225,31 @@ impl Trace {
         json
     }
 
-    /// Such as "no answer from n2, n3 (down)". None: all have answered.
+    /// Such as "no answer from n2 (up), n3 (down)". None: it has waited for none in vain.
     pub fn silence(&self) -> Option<String> {
-        let all = Vec::from_iter(self.unanswered.iter().map(Replica::to_string));
+        let are_mixed = self.unanswered.iter().any(|it| it.state != "up");
+        let name = |it: &Replica| match are_mixed && it.state == "up" {
+            true => format!("{it} (up)"),
+            false => it.to_string(),
+        };
+        let all = Vec::from_iter(self.unanswered.iter().map(name));
         (!all.is_empty()).then(|| format!("no answer from {}", all.join(", ")))
     }
 
-    /// Such as "n1 0.4 ms, n2 203.0 ms, no answer from n3".
+    /// Such as "n1 0.4 ms, n2 203.0 ms, n3 not awaited, no answer from n4".
     pub fn summary(&self) -> String {
-        let answered = self.waits_us().into_iter().filter_map(|(node, us)| Some((node, us?)));
-        let answered = answered.map(|(node, us)| format!("{node} {:.1} ms", us as f64 / 1e3));
-        let all = Vec::from_iter(answered.chain(self.silence()));
+        let part = |(node, us): (NodeId, Option<u64>)| {
+            let last = self.steps.iter().rfind(|it| it.node == node && it.event.answers());
+            let refusal = last.filter(|it| !matches!(it.event, Event::Found | Event::Stored));
+            let refusal = refusal.map(|it| format!(" ({})", it.event)).unwrap_or_default();
+            match us {
+                Some(us) => Some(format!("{node} {:.1} ms{refusal}", us as f64 / 1e3)),
+                None if self.unanswered.iter().any(|it| it.node == node) => None,
+                None => Some(format!("{node} not awaited")),
+            }
+        };
+        let all =
+            Vec::from_iter(self.waits_us().into_iter().filter_map(part).chain(self.silence()));
         if all.is_empty() { "no replica was asked".to_string() } else { all.join(", ") }
     }
 }
@@ -294,9 +315,14 @@ mod tests {
         ];
         trace.steps = steps.map(|(at_us, id, event)| Step::new(at_us, NodeId(id), event)).into();
         assert_eq!(Vec::from_iter(trace.waits_us().into_values()), [Some(400), Some(9_000), None]);
+        assert!(!trace.has_awaited(NodeId(3)) && trace.summary().ends_with(", n3 not awaited"));
         trace.unanswered = vec![Replica::new(NodeId(3), "down", "west")];
         let expected = "n1 0.4 ms, n2 9.0 ms, no answer from n3 in data centre west (down)";
         assert_eq!(trace.summary(), expected);
+        trace.steps[6].event = Event::DiskFull;
+        trace.steps.push(Step::new(9_200, NodeId(1), Event::Hedge));
+        assert!(trace.summary().contains("n2 9.0 ms (has refused: its disk is nearly full)"));
+        assert!(trace.has_awaited(NodeId(3)));
     }
 
     #[test]

@@ -6,7 +6,7 @@ use anyhow::Context;
 use quorate_api::Level;
 use quorate_api::factor::Factor;
 use quorate_api::spread::Spread;
-use quorate_client::{Client, Description, Descriptions, Options};
+use quorate_client::{Client, ClientError, Description, Descriptions, Options};
 use quorate_strategies::partitioning::Placement;
 use quorate_strategies::{Choice, Member, NodeId, Partitioning, Topology};
 use quorate_wire::MemberStatus;
@@ -21,7 +21,7 @@ use std::process::ExitCode;
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The nodes that would be stopped together, e.g. n3
-    #[arg(required = true, value_name = "ID", value_parser = node_id)]
+    #[arg(required = true, value_name = "ID", value_parser = node_id, value_delimiter = ',')]
     nodes: Vec<NodeId>,
     #[command(flatten)]
     access: ClusterArgs,
@@ -50,7 +50,7 @@ pub fn run(Args { nodes, access }: Args) -> anyhow::Result<ExitCode> {
     };
     let stricter = defaults.iter().filter(|it| lost == 0.0 && share(**it) > 0.0);
     let warnings = stricter.map(|it| format!("requests at the default level `{it}` would fail"));
-    let warnings = Vec::from_iter(warnings);
+    let warnings = Vec::from_iter(warnings.chain(own_warnings(&all, &nodes)));
     let reasons = Vec::from_iter(unusable.iter().map(|(id, why)| format!("{id} {why}")));
     let document = || {
         json!({
@@ -83,6 +83,15 @@ fn answers(all: &Descriptions) -> impl Iterator<Item = &Description> {
     all.nodes.iter().flat_map(|it| &it.1)
 }
 
+/// Such as that of an invalid users file, with which a node would not start again.
+fn own_warnings(all: &Descriptions, nodes: &[NodeId]) -> impl Iterator<Item = String> {
+    let stopped = answers(all).filter(|it| nodes.contains(&NodeId(it.status.id)));
+    stopped.flat_map(|it| {
+        let warnings = it.hello.node.iter().flat_map(|own| &own.warnings);
+        warnings.map(|warning| format!("{} {warning}", NodeId(it.status.id)))
+    })
+}
+
 /// The newest state, from the side of a partition that hears most members.
 fn view(all: &Descriptions) -> Option<&Description> {
     let heard = |it: &Description| it.status.members.iter().filter(|it| it.verdict == "up").count();
@@ -93,7 +102,13 @@ fn view(all: &Descriptions) -> Option<&Description> {
 fn unusable(all: &Descriptions, view: &Description) -> BTreeMap<NodeId, String> {
     let why = |member: &MemberStatus| {
         let Some(own) = answers(all).find(|it| it.status.id == member.id) else {
-            return Some("does not answer".to_string());
+            let error = all.nodes.iter().find(|it| it.0.0 == member.id).map(|it| &it.1);
+            return Some(match error {
+                Some(Err(ClientError::Unreachable { cause, .. })) if member.verdict == "up" => {
+                    format!("does not answer: {cause}")
+                }
+                _ => "does not answer".to_string(),
+            });
         };
         let why_not_serving = match &own.hello.node {
             Some(node) => node.why_not_serving.as_deref(),

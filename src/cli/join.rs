@@ -2,7 +2,7 @@
 
 use super::{say, serve};
 use anyhow::Context;
-use quorate_config::{Address, Listen, MemberConfig, NodeConfig, NodeSetup, Sources};
+use quorate_config::{Address, Listen, MemberConfig, NodeConfig, NodeSetup, Override, Sources};
 use quorate_server::ServeError;
 use quorate_strategies::{Member, NodeId};
 use std::fs;
@@ -59,10 +59,19 @@ fn address(text: &str) -> Result<Address, String> {
     text.to_string().try_into()
 }
 
+/// A file that all members share has no `id`, and any of theirs will do.
+fn as_a_member(file: PathBuf) -> anyhow::Result<Sources> {
+    let mut sources = Sources::from_file(file);
+    let tree: serde_json::Value = quorate_schema::yaml::read(&sources.merged()?)?;
+    let id = tree.pointer("/members/0/id").filter(|_| tree.get("id").is_none());
+    sources.overrides.extend(id.map(|id| Override::new("id", id.clone())));
+    Ok(sources)
+}
+
 pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     let Args { id, like, grpc, http, data, listen_grpc, listen_http, listen_redis, place } = args;
     let Place { weight, rack, data_center } = place;
-    let NodeSetup { base: like, mut extras, .. } = Sources::from_file(like).load_setup()?;
+    let NodeSetup { base: like, mut extras, .. } = as_a_member(like)?.load_setup()?;
     extras.found = Default::default();
     if like.listen_redis().is_some() && listen_redis.is_none() {
         say(format!(

@@ -157,6 +157,10 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
     let problems = answers.iter().filter_map(|(id, answer)| match answer {
         Ok(it) if !it.problem.is_empty() => Some(format!("\n{id} {}\n", it.problem)),
         Err(error @ ClientError::Replaced { .. }) => Some(format!("\n{error}\n")),
+        // Its peers do not explain this one.
+        Err(error) if view.members.iter().any(|it| it.id == id.0 && it.verdict == "up") => {
+            Some(format!("\n{error}\n"))
+        }
         _ => None,
     });
     let is_stuck = |it: &&MemberStatus| it.change == "joining" && it.verdict != "up";
@@ -273,6 +277,14 @@ fn row(member: &MemberStatus, own: Option<&StatusReply>, is_behind: bool) -> Vec
 
 /// A strategy's JSON in the style of YAML.
 pub(super) fn plain(strategy: &str) -> String {
+    let mut strategy = strategy.to_string();
+    // `--json` has all of them.
+    if let Ok(mut tree) = serde_json::from_str::<Value>(&strategy)
+        && let Some(splits) = tree.pointer_mut("/ranges/splits")
+    {
+        *splits = format!("({} keys)", splits.as_array().map_or(0, Vec::len)).into();
+        strategy = tree.to_string();
+    }
     strategy.replace('"', "").replace(':', ": ").replace(',', ", ")
 }
 

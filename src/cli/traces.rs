@@ -12,7 +12,7 @@ use std::process::ExitCode;
 /// List the latest slow requests of all nodes, and the replicas that each has waited for
 ///
 /// A node keeps its last 64 requests that took `timing.slow_ms` or more, or failed for lack of
-/// answers. Keys that you may not read are left out.
+/// answers. Keys that you may not read are hidden.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Only the requests that this node has coordinated
@@ -82,7 +82,10 @@ fn ms(us: u64) -> String {
 
 /// Quoted, and without anything that a terminal would act on.
 fn key(trace: &Trace) -> String {
-    let shown = trace.key.as_ref().map(|key| format!("{:?}", String::from_utf8_lossy(key)));
+    let shown = trace.key.as_ref().map(|key| match str::from_utf8(key) {
+        Ok(text) => format!("{text:?}"),
+        Err(_) => format!("\"{}\"", key.escape_ascii()),
+    });
     shown.unwrap_or_else(|| "(hidden)".to_string())
 }
 

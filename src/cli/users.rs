@@ -76,6 +76,8 @@ impl Lifetime {
         if let Some(expiry) = self.expires.or(self.days.map(|days| now.after_days(days))) {
             ensure!(expiry > now, "`--expires` is {expiry}; allowed: a time in the future");
             user.expiries.insert(TokenHash::of(token.expose()), expiry);
+        } else if !user.expiries.is_empty() {
+            say("warning: unlike an earlier token, this one never expires; see `--days`");
         }
         Ok(Some(token))
     }

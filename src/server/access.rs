@@ -122,7 +122,11 @@ impl Remote {
         };
         let name = name.ok_or_else(|| refuse(UNKNOWN))?;
         let login = Login { security: Arc::clone(security), name, token };
-        security.with_users(|all| login.user(all).map(drop)).map_err(refuse)?;
+        security.with_users(|all| login.user(all).map(drop)).map_err(|why| {
+            let denied = Denied::Unauthenticated(why);
+            note_denial(self.address, &format_args!("{denied} (user {})", login.name));
+            denied
+        })?;
         Ok(Caller::new(self, Some(login)))
     }
 

@@ -52,6 +52,7 @@ pub struct NodeHandle {
     asks_engine: Arc<tokio::sync::Mutex<()>>,
     pub compaction: Arc<parking_lot::Mutex<quorate_wire::CompactionReport>>,
     pub last_stats: parking_lot::Mutex<Stats>,
+    pub redis_cursors: parking_lot::Mutex<super::redis::cursors::Cursors>,
     /// The file system of the data folder cannot read from the page cache without blocking.
     pub has_blocking_reads: bool,
 }
@@ -80,6 +81,7 @@ impl NodeHandle {
             asks_engine: Arc::default(),
             compaction: Arc::default(),
             last_stats: Default::default(),
+            redis_cursors: Default::default(),
             calls: Budget::new(&open, Room::Calls),
             reserve: Budget::new(&open, Room::Reserve),
             backlogs: Budget::new(&open, Room::Backlogs),
@@ -178,17 +180,26 @@ impl NodeHandle {
     /// Why a health probe fails. None: it succeeds.
     pub async fn probe(
         &self,
-        why_not: fn(&Shared) -> Option<&'static str>,
+        why_not: fn(&NodeHandle) -> Option<&'static str>,
     ) -> Option<&'static str> {
         // A driver that is stuck cannot say so.
         const STUCK: Duration = Duration::from_secs(2);
-        match why_not(&self.shared) {
+        match why_not(self) {
             None => match tokio::time::timeout(STUCK, self.report()).await {
                 Ok(report) => report.and_then(|it| crate::factor::why_no_local_level(self, &it)),
                 Err(_) => Some("too busy to answer, or its disk hangs"),
             },
             why => why,
         }
+    }
+
+    pub fn why_not_ready(&self) -> Option<&'static str> {
+        self.shared.why_not_ready()
+    }
+
+    pub fn why_not_serving(&self) -> Option<&'static str> {
+        let expired = self.security.has_expired().then_some("its certificate has expired");
+        self.shared.why_not_serving().or(expired)
     }
 
     /// An engine may have to wait for its disk to tell. Then these are the last known figures.

@@ -107,7 +107,8 @@ impl Security {
     /// about the node, without its subject.
     pub fn warnings(&self) -> Vec<String> {
         let failures = self.status().failures.into_iter();
-        let failures = failures.map(|why| format!("keeps its previous credentials: {why}"));
+        let failures = failures
+            .map(|why| format!("keeps its previous credentials, and would not start again: {why}"));
         self.expiry_warnings(Timestamp::now()).into_iter().chain(failures).collect()
     }
 
@@ -119,6 +120,12 @@ impl Security {
             is_soon.then(|| format!("has {what} that {verb} at {time}; see docs/security.md"))
         };
         self.loaded_tls.load().expiries.iter().filter_map(warning).collect()
+    }
+
+    /// Whether no client can connect any more.
+    pub(crate) fn has_expired(&self) -> bool {
+        let now = Timestamp::now();
+        self.requires_tls() && self.loaded_tls.load().expiries.iter().any(|it| it.time < now)
     }
 
     pub(crate) fn status(&self) -> Status {

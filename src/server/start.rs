@@ -31,6 +31,7 @@ use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{BadSettings, Settings};
 use quorate_security::SecurityError;
 use quorate_strategies::NodeId;
+use quorate_wire::bounded_scans_server::BoundedScansServer;
 use quorate_wire::keyspace_changes_server::KeyspaceChangesServer;
 use quorate_wire::keyspaces_server::KeyspacesServer;
 use quorate_wire::scans_server::ScansServer;
@@ -257,7 +258,7 @@ fn way_out(error: &EngineError) -> &'static str {
 }
 
 /// Locks the data folder. A node that is no member yet asks to become one.
-async fn claim(config: &NodeConfig, ports: &mut Listeners) -> Result<Arc<Identity>, ServeError> {
+async fn claim(config: &NodeSetup, ports: &mut Listeners) -> Result<Arc<Identity>, ServeError> {
     let (layout, wall_s) = (Layout::of(config), wall_us() / 1_000_000);
     let identity = Identity::claim(&config.data, config.id, layout, wall_s)?;
     if identity.members().is_none() && !config.join.is_empty() {
@@ -375,7 +376,8 @@ impl Running {
             ended: ended.clone(),
             security: Arc::clone(&security),
         });
-        let memory = Arc::new(Memory::new(config.cluster.limits.buffer_mib));
+        let memory = Memory::new(config.cluster.limits.buffer_mib);
+        let memory = Arc::new(memory.expecting(config.cluster.limits.value_bytes));
         let mut driver = Driver {
             node,
             clocks,
@@ -510,6 +512,7 @@ fn serve_grpc(
     let keyspaces = KeyspacesServer::new(KeyspaceService(Arc::clone(node)));
     let scans = ScansServer::new(ClientService { port: Arc::clone(&port) });
     let routes = tonic::service::Routes::new(store).add_service(scans).add_service(keyspaces);
+    let routes = routes.add_service(BoundedScansServer::new(ClientService { port: port.clone() }));
     let changes = KeyspaceChangesServer::new(KeyspaceService(Arc::clone(node)));
     let routes = routes.add_service(changes.max_decoding_message_size(1_024));
     let routes = routes.add_service(crate::factor::service(node));

@@ -2,7 +2,7 @@
 
 use crate::budget::SMALL_BYTES;
 use crate::grpc_port::GrpcPort;
-use crate::shared::Shared;
+use crate::handle::NodeHandle;
 use futures_util::stream::{BoxStream, unfold};
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,13 +23,14 @@ pub fn service(port: Arc<GrpcPort>) -> HealthServer<Probes> {
 async fn status_of(port: &GrpcPort, service: &str) -> ServingStatus {
     let why_not = match service {
         "liveness" | "quorate.v1.Founding" => None,
-        "serving" => port.node.probe(Shared::why_not_serving).await,
+        "serving" => port.node.probe(NodeHandle::why_not_serving).await,
         ""
         | "quorate.v1.Store"
         | "quorate.v1.Scans"
+        | "quorate.v1.BoundedScans"
         | "quorate.v1.Compaction"
         | "quorate.v1.Keyspaces"
-        | "quorate.v1.Replication" => port.node.probe(Shared::why_not_ready).await,
+        | "quorate.v1.Replication" => port.node.probe(NodeHandle::why_not_ready).await,
         _ => return ServingStatus::ServiceUnknown,
     };
     if why_not.is_none() { ServingStatus::Serving } else { ServingStatus::NotServing }

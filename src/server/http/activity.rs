@@ -1,4 +1,4 @@
-//! `GET /v1/activity`: the hot keys and the slow requests of all members.
+//! `GET /v1/activity`: the hot keys, the slow requests and the warnings of all members.
 
 use super::Problem;
 use super::value::Key;
@@ -28,14 +28,16 @@ pub async fn get(
 ) -> Result<Response, Problem> {
     let (caller, report) = (call.caller()?, node.report().await.ok_or_else(Problem::stopping)?);
     call.waits_for_the_node();
-    let own = (node.status(&report).await, node.slow_requests().await);
+    let own = (node.status(&report).await, node.slow_requests().await, report.warnings.clone());
     let peers = Vec::from_iter(report.node.members.iter().filter(|it| it.id != report.node.id));
     let asked = Vec::from_iter(peers.iter().map(|member| ask(&node, member)));
     let answers: Vec<_> = futures_util::stream::iter(asked).buffered(AT_ONCE).collect().await;
     call.waits_for_the_client();
     let silent = peers.iter().zip(&answers).filter(|it| it.1.is_none()).map(|it| it.0.id);
     let (silent, mut hot, mut slow) = (Vec::from_iter(silent), Vec::new(), Vec::new());
-    for (status, traces) in [own].into_iter().chain(answers.into_iter().flatten()) {
+    let mut warnings = Vec::new();
+    for (status, traces, own) in [own].into_iter().chain(answers.into_iter().flatten()) {
+        warnings.extend(own.iter().map(|it| format!("n{} {it}", status.id)));
         hot.extend(hot_keys(&caller.redact(status)));
         slow.extend(traces);
     }
@@ -43,19 +45,24 @@ pub async fn get(
     slow.truncate(SLOW_REQUESTS);
     caller.redact_traces(&mut slow);
     let slow = Value::from_iter(slow.iter().map(Trace::to_json));
-    let body = json!({ "hot_keys": hot, "slow_requests": slow, "unreachable": silent });
+    let body = json!({ "hot_keys": hot, "slow_requests": slow, "unreachable": silent, "warnings": warnings });
     let body = node.bodies.keep(body.to_string().into())?;
     Ok(([(header::CONTENT_TYPE, "application/json")], body).into_response())
 }
 
 /// None: it does not answer.
-async fn ask(node: &NodeHandle, member: &MemberStatus) -> Option<(StatusReply, Vec<Trace>)> {
+async fn ask(
+    node: &NodeHandle,
+    member: &MemberStatus,
+) -> Option<(StatusReply, Vec<Trace>, Vec<String>)> {
     let mut hello = Hello::new(None);
     hello.tracing = Tracing::All;
     let to = member.health.is_alive().then_some((member.id, &member.grpc[..]))?;
     match forward::exchange(node, to, &Ask::Status, hello).await.ok()? {
         (Told::Status(status), hello) if status.id == member.id.0 => {
-            Some((status, hello.node.map(|it| it.slow_requests).unwrap_or_default()))
+            let (traces, warnings) =
+                hello.node.map(|it| (it.slow_requests, it.warnings)).unwrap_or_default();
+            Some((status, traces, warnings))
         }
         _ => None,
     }

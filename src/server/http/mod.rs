@@ -64,7 +64,6 @@ use super::faults;
 use super::handle::NodeHandle;
 use super::metrics::Snapshot;
 use super::process::Process;
-use super::shared::Shared;
 use axum::Router;
 use axum::body::{Body, HttpBody};
 use axum::extract::{ConnectInfo, Extension, MatchedPath, Request, State};
@@ -195,11 +194,11 @@ async fn live() -> &'static str {
 }
 
 async fn ready(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {
-    probed(node.probe(Shared::why_not_ready).await, "ready")
+    probed(node.probe(NodeHandle::why_not_ready).await, "ready")
 }
 
 async fn serving(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {
-    probed(node.probe(Shared::why_not_serving).await, "serving")
+    probed(node.probe(NodeHandle::why_not_serving).await, "serving")
 }
 
 fn probed(why_not: Option<&str>, state: &str) -> (StatusCode, String) {
@@ -219,7 +218,7 @@ async fn metrics(State(node): State<Arc<NodeHandle>>, headers: header::HeaderMap
         engine: node.engine_stats(std::time::Duration::from_secs(3)).await,
         process: Process::read(),
         ready: node.shared.why_not_ready().is_none(),
-        serving: node.shared.why_not_serving().is_none(),
+        serving: node.why_not_serving().is_none(),
         has_blocking_reads: node.has_blocking_reads,
         credentials: node.security.status(),
     };
