@@ -6,6 +6,7 @@ use crate::detection::{self, Detector};
 use crate::handoff::{self, HintKeeper};
 use crate::partitioning::{self, Partitioner};
 use crate::repair::{self, Repairer};
+use crate::selection::{self, Selector};
 use crate::{Entry, Family, Invalid};
 use std::sync::OnceLock;
 
@@ -48,6 +49,7 @@ registry! {
     detection: Detection, Detector;
     handoff: Handoff, HintKeeper;
     repair: Repair, Repairer;
+    selection: Selection, Selector;
 }
 
 impl Default for Registry {

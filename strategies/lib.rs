@@ -1,4 +1,4 @@
-//! The strategies between which a user can choose. There are six families, and each has one trait:
+//! The strategies between which a user can choose. There are seven families, and each has one trait:
 //!
 //! ```text
 //!   family         trait         input                           decides
@@ -8,6 +8,7 @@
 //!   detection      Detector      arrival times of heartbeats     whether a peer is up
 //!   handoff        HintKeeper    how long an owner was down      what to keep for it
 //!   repair         Repairer      hashes of records               which ranges to repair
+//!   selection      Selector      distances, response times       which replicas a read asks
 //! ```
 //!
 //! A strategy is one file, and one entry in the list `ENTRIES` of its family. With the entry, the
@@ -32,6 +33,7 @@ mod key_hash;
 pub mod partitioning;
 mod registry;
 pub mod repair;
+pub mod selection;
 mod types;
 
 pub use compaction::Compaction;
@@ -45,4 +47,5 @@ pub use key_hash::{KeyHash, KeyHasher};
 pub use partitioning::Partitioning;
 pub use registry::{Choice, Entry, Family, Invalid, Settings, read};
 pub use repair::Repair;
+pub use selection::Selection;
 pub use types::{Member, NodeId, Token, Topology};

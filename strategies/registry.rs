@@ -444,7 +444,7 @@ mod tests {
         for (wrong, wanted) in [
             ("{vnodes: , hash_slots: }", "one partitioning strategy at a time"),
             ("{}", "a partitioning strategy needs a name"),
-            ("7", "a partitioning strategy (vnodes, hash_slots)"),
+            ("7", "a partitioning strategy (vnodes, hash_slots, ranges)"),
             ("{vnodes: 7}", "the settings of vnodes (per_node, seed)"),
         ] {
             let message = error(&format!("title: x\npartitioning: {wrong}"));
@@ -494,6 +494,7 @@ mod tests {
         check::<Compaction>();
         check::<Detection>();
         check::<Repair>();
+        check::<crate::Selection>();
     }
 
     #[test]

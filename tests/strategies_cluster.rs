@@ -86,6 +86,13 @@ fn repair_strategies_work_in_a_cluster() {
 }
 
 #[test]
+fn selection_strategies_work_in_a_cluster() {
+    for entry in quorate_strategies::Selection::entries() {
+        put_overwrite_read_delete(&start(&format!("selection: {}", entry.name)));
+    }
+}
+
+#[test]
 fn vector_clock_shows_siblings_and_lww_one_value() {
     let clocks = start("conflict: vector_clock");
     put(&clocks, 1, "cart", "milk", None);

@@ -23,6 +23,7 @@ mod partitioning;
 mod repair;
 #[cfg(test)]
 mod rollback;
+mod selection;
 mod sets;
 #[cfg(test)]
 mod tests;
@@ -33,6 +34,7 @@ pub use detection::detection;
 pub use handoff::handoff;
 pub use partitioning::partitioning;
 pub use repair::repair;
+pub use selection::selection;
 
 use proptest::strategy::Strategy;
 use proptest::test_runner::{Config, RngSeed, TestCaseResult, TestRunner};

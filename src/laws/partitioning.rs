@@ -17,6 +17,40 @@ pub fn partitioning(choice: &Choice<Partitioning>) {
     shares_add_up(choice);
     nobody_owns_anything_in_an_empty_topology(choice);
     a_joiner_takes_its_part_of_all_keys(choice);
+    the_tokens_of_a_prefix_include_its_keys(choice);
+    ordered_tokens_follow_the_keys(choice);
+}
+
+/// Few kinds of bytes, so that keys share prefixes and have `{tags}`.
+fn any_key() -> impl Strategy<Value = Vec<u8>> {
+    prop::collection::vec(prop::sample::select(b"\0\x0101a{}\xff".to_vec()), 1..14)
+}
+
+fn the_tokens_of_a_prefix_include_its_keys(choice: &Choice<Partitioning>) {
+    let (name, partitioner) = (choice.name(), choice.build());
+    for_all(512, any_key(), |key| {
+        let token = partitioner.token(&key);
+        for prefix in (0..=key.len()).map(|length| &key[..length]) {
+            let TokenRange { start, end } = partitioner.tokens_of_prefix(prefix);
+            prop_assert!(
+                (start..=end).contains(&token),
+                "{}: a scan of {:?} misses it",
+                name,
+                prefix
+            );
+        }
+        Ok(())
+    });
+}
+
+fn ordered_tokens_follow_the_keys(choice: &Choice<Partitioning>) {
+    let (name, partitioner) = (choice.name(), choice.build());
+    for_all(CASES, prop::collection::vec(any_key(), 500), |mut keys| {
+        keys.sort();
+        let ascend = keys.iter().map(|key| partitioner.token(key)).is_sorted();
+        prop_assert!(ascend || !partitioner.is_ordered(), "{}: tokens are out of order", name);
+        Ok(())
+    });
 }
 
 /// Members of rising ids, some of them heavier, in up to five racks.

@@ -14,7 +14,13 @@ fn choices<F: Family>(others: &[(&str, Value)]) -> Vec<Choice<F>> {
 
 #[test]
 fn partitioning() {
-    choices(&[]).iter().for_each(crate::partitioning);
+    let splits = Vec::from_iter((0..200).map(|it| format!("a{it:03}")));
+    choices(&[("ranges", json!({"splits": splits}))]).iter().for_each(crate::partitioning);
+}
+
+#[test]
+fn selection() {
+    choices(&[]).iter().for_each(crate::selection);
 }
 
 #[test]
@@ -93,4 +99,24 @@ fn a_detector_that_never_suspects_is_caught() {
         build: |_| Ok(Box::new(Optimist)),
     };
     crate::detection(&Choice::from_entry(&ENTRY, Settings::new()).unwrap());
+}
+
+#[test]
+#[should_panic(expected = "farthest: a replica is chosen for being farther away")]
+fn a_selector_that_prefers_distant_replicas_is_caught() {
+    use quorate_strategies::selection::{Candidate, Occasion, Selector};
+    struct Farthest;
+    impl Selector for Farthest {
+        fn choose(&mut self, _: Occasion, all: &[Candidate]) -> usize {
+            (0..all.len()).max_by_key(|at| all[*at].round_trip_us).unwrap()
+        }
+    }
+    const ENTRY: Entry<dyn Selector> = Entry {
+        name: "farthest",
+        about: "the longest round trip",
+        paper: "none",
+        schema: quorate_schema::of::<()>,
+        build: |_| Ok(Box::new(Farthest)),
+    };
+    crate::selection(&Choice::from_entry(&ENTRY, Settings::new()).unwrap());
 }

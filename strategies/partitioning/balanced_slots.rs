@@ -1,4 +1,4 @@
-//! Deals all replicas of all slots evenly: `hash_slots: {balance: all}`.
+//! Deals all replicas of all slots evenly, for `ranges` and `hash_slots: {balance: all}`.
 //!
 //! Members join in the order of their ids. A new member first takes the replicas that it spreads
 //! better over racks. Then it takes one replica at a time from the most loaded member, as long as
@@ -12,7 +12,7 @@ use crate::Member;
 use std::collections::BinaryHeap;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// The `width` owners of each slot in turn, as indices of members. `slots` is a power of two.
+/// The `width` owners of each slot in turn, as indices of members.
 pub(super) fn deal(
     slots: u32,
     seed: u64,
@@ -134,15 +134,18 @@ impl Table<'_> {
     }
 }
 
-/// All slots, in an order that depends only on `key`. Each step is a bijection of the slots.
+/// All slots, in an order that depends only on `key`. Each step is a bijection of the numbers below
+/// the next power of two.
 fn shuffled(slots: u32, key: [u64; 3]) -> impl Iterator<Item = usize> {
     let hash = xxh3_64(key.map(u64::to_le_bytes).as_flattened());
-    let (mask, half) = (u64::from(slots) - 1, slots.trailing_zeros().div_ceil(2));
+    let all = u64::from(slots).next_power_of_two();
+    let (mask, half) = (all - 1, all.trailing_zeros().div_ceil(2));
     let round = move |slot: u64, key: u64| {
         let mixed = (slot ^ key >> 16).wrapping_mul(key | 1) & mask;
         mixed ^ mixed >> half
     };
-    (0..u64::from(slots)).map(move |slot| round(round(slot, hash), hash >> 32) as usize)
+    let drawn = (0..all).map(move |slot| round(round(slot, hash), hash >> 32) as usize);
+    drawn.filter(move |slot| *slot < slots as usize)
 }
 
 #[cfg(test)]
@@ -163,7 +166,7 @@ mod tests {
     /// For 30 nodes that is a mean/max of 0.91 with 64 slots, and 0.99 with 1,024.
     #[test]
     fn replica_counts_differ_by_at_most_one() {
-        for slots in [2, 64, 1_024] {
+        for slots in [1, 2, 64, 100, 1_024] {
             for nodes in [3, 4, 5, 7, 30, 100] {
                 let (counts, fair) = (counts(slots, &even(nodes)), 3 * slots / nodes as u32);
                 assert!(counts.iter().all(|it| (fair..=fair + 1).contains(it)), "{counts:?}");

@@ -36,7 +36,7 @@
 //! * Racks have no influence on the first owner.
 
 use super::racks::Racks;
-use super::{Partitioner, Placement, balanced_slots};
+use super::{Partitioner, Placement, TokenRange, balanced_slots};
 use crate::{Entry, Invalid, Member, NodeId, Settings, Token, Topology, read};
 use quorate_schema::of;
 use schemars::JsonSchema;
@@ -111,6 +111,15 @@ impl Partitioner for HashSlots {
         let ids: Vec<NodeId> = table.into_iter().map(|member| members[member].id).collect();
         let ends = (1..=u64::from(self.slots)).map(|next| (next << self.shift()).wrapping_sub(1));
         Placement::new(width, ends.zip(ids.chunks_exact(width)))
+    }
+
+    fn tokens_of_prefix(&self, prefix: &[u8]) -> TokenRange {
+        // The first tag counts, so no further byte changes a complete one.
+        if !self.hash_tags || tag(prefix).len() == prefix.len() {
+            return TokenRange { start: Token(0), end: Token(u64::MAX) };
+        }
+        let start = u64::from(self.slot(prefix)) << self.shift();
+        TokenRange { start: Token(start), end: Token(start | ((1 << self.shift()) - 1)) }
     }
 }
 

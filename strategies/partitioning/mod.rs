@@ -6,8 +6,8 @@
 //!   Topology ──place()──────────┘   computed once for each epoch
 //! ```
 //!
-//! The token of a key is its hash, a `u64`. A placement divides all tokens into ranges, and names
-//! the owners of each range.
+//! The token of a key is a `u64`: its hash, or a number that keeps the order of the keys. A
+//! placement divides all tokens into ranges, and names the owners of each range.
 //!
 //! # Invariants (tested for every strategy in `quorate-laws`)
 //!
@@ -15,6 +15,8 @@
 //!   data centres, and within each over different racks.
 //! * The same topology always gives the same placement, on every node.
 //! * When a node joins, only that node gains ranges. No range moves from one old member to another.
+//! * The tokens of a prefix include those of all its keys.
+//! * If the partitioner is ordered, a greater key never has a lower token.
 //!
 //! # Caveats
 //!
@@ -22,18 +24,22 @@
 //! * The replicas of a key are spread evenly over data centres, however few nodes they have. An odd
 //!   one goes where a rack has none yet. For a number in each, each is placed by itself.
 //! * All keys are assumed to get the same load. Ranges with much load are not split.
-//! * Under `hash_slots`, the last invariant holds only if each node that joins has a higher id than
-//!   all members.
+//! * Under `hash_slots` and `ranges`, a join spares the old members only if the new one has a higher
+//!   id than all members.
 
 mod balanced_slots;
 mod hash_slots;
+mod key_order;
 mod placement;
 mod racks;
+mod ranges;
+mod splits;
 #[cfg(test)]
 mod tests;
 mod vnodes;
 
 pub use placement::{Move, Placement, Share, TokenRange};
+pub use splits::{RANGES_MAX, key_of_text, splits_of, text_of_key};
 
 use crate::{Entry, Family, Registry, Token, Topology};
 
@@ -48,6 +54,17 @@ pub trait Partitioner: Send + Sync {
     /// The preference list of every range: `min(replicas, members)` distinct owners, first choice
     /// first. An empty topology gives a placement whose ranges have no owners.
     fn place(&self, topology: &Topology, replicas: usize) -> Placement;
+
+    /// Whether a greater key never has a lower token. Scans are then in the order of the keys, and
+    /// read only between their bounds.
+    fn is_ordered(&self) -> bool {
+        false
+    }
+
+    /// Tokens that include those of all keys with this prefix. A scan reads no others.
+    fn tokens_of_prefix(&self, _prefix: &[u8]) -> TokenRange {
+        TokenRange { start: Token(0), end: Token(u64::MAX) }
+    }
 }
 
 /// Stands for all partitioners: `Choice<Partitioning>` is one of them, with its settings. YAML
@@ -71,4 +88,5 @@ impl Family for Partitioning {
 pub(crate) const ENTRIES: &[Entry<dyn Partitioner>] = &[
     vnodes::ENTRY,
     hash_slots::ENTRY,
+    ranges::ENTRY,
 ];
