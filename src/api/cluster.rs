@@ -29,6 +29,9 @@ pub const SCANS: &str = "scans";
 /// Scans that report what they cannot read, instead of failing.
 pub const PARTIAL_SCANS: &str = "partial_scans";
 
+/// Scans with a start or an end key.
+pub const BOUNDED_SCANS: &str = "bounded_scans";
+
 /// Replicas per data centre, their consistency levels, and changes of the replication factor.
 pub const REPLICATION: &str = "replication";
 
@@ -39,6 +42,7 @@ pub const MAINTENANCE: &str = "maintenance";
 /// The features of this release. A name is never removed.
 pub const FEATURES: &[&str] = &[
     ATOMICS,
+    BOUNDED_SCANS,
     CLUSTER_STATE,
     KEYSPACE_CHANGES,
     KEYSPACES,

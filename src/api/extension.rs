@@ -7,7 +7,7 @@
 use crate::cluster::{Features, Hello};
 use crate::factor::Factor;
 use crate::{Ballot, Message};
-use bytes::Bytes;
+use bytes::{Buf, BufMut, Bytes};
 use quorate_strategies::Member;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -83,6 +83,10 @@ extensions! {
     Vote(Vote) = b"vote ", Write;
     /// Sent to all members before a change that moves ranges is proposed.
     Intent(Intent) = b"intent ", Other;
+    /// Stands for [`Message::Records`] where a page begins or ends among the keys of one token.
+    Hashes(Hashes) = b"hashes ", Other;
+    /// Precedes an answer to a read, if the selection strategy observes replicas.
+    Load(Load) = b"load ", Answer;
 }
 
 /// Splits an envelope. A prefix is lower-case letters and `_`, followed by a space.
@@ -198,6 +202,67 @@ impl Intent {
     }
 }
 
+/// The hashes of the sender's records between two storage keys, both excluded.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Hashes {
+    pub epoch: u64,
+    pub after: Bytes,
+    pub until: Bytes,
+    /// As in [`Message::Records`].
+    pub hashes: Bytes,
+    pub lacks: bool,
+}
+
+impl Hashes {
+    pub fn new(epoch: u64, (after, until): (Bytes, Bytes), hashes: Bytes, lacks: bool) -> Self {
+        Hashes { epoch, after, until, hashes, lacks }
+    }
+}
+
+/// The epoch, the flag, each key behind its length, and the hashes. Numbers are big-endian.
+impl Body for Hashes {
+    fn encode(self) -> Bytes {
+        let mut out = self.epoch.to_be_bytes().to_vec();
+        out.push(self.lacks.into());
+        for key in [self.after, self.until] {
+            out.put_u32(key.len() as u32);
+            out.put(key);
+        }
+        out.put(self.hashes);
+        out.into()
+    }
+
+    fn decode(mut body: Bytes) -> Result<Self, String> {
+        let mut head = || {
+            let (epoch, lacks) = (body.try_get_u64().ok()?, body.try_get_u8().ok()? != 0);
+            let mut key = || {
+                let length = body.try_get_u32().ok()? as usize;
+                (length <= body.len()).then(|| body.split_to(length))
+            };
+            Some((epoch, (key()?, key()?), lacks))
+        };
+        let (epoch, keys, lacks) = head().ok_or("the message ends early")?;
+        Ok(Hashes::new(epoch, keys, body, lacks))
+    }
+}
+
+/// How busy the sender is with reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Load {
+    /// The reads that wait for its disk.
+    pub queue: u32,
+    /// How long the latest one has waited.
+    pub service_us: u64,
+}
+
+impl Load {
+    pub fn new(queue: u32, service_us: u64) -> Self {
+        Load { queue, service_us }
+    }
+}
+
 /// Selects the queue of a message, and the injected delays and faults that apply to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -273,6 +338,18 @@ mod tests {
         let message = envelope(r#"vote {"id":9,"epoch":2,"ballot":[3,4],"record":[5]}"#);
         assert_eq!(Message::from(Extension::Vote(vote.clone())), message);
         assert_eq!(Extension::decode(&message), Ok(Some(Extension::Vote(vote))));
+    }
+
+    #[test]
+    fn hashes_and_loads_keep_their_bytes() {
+        let hashes = Hashes::new(2, ("a".into(), "bc".into()), "1234".into(), true);
+        let text = "hashes \0\0\0\0\0\0\0\x02\x01\0\0\0\x01a\0\0\0\x02bc1234";
+        assert!((7..text.len() - 4).all(|end| Extension::decode(&envelope(&text[..end])).is_err()));
+        let load = (Extension::Load(Load::new(3, 40)), r#"load {"queue":3,"service_us":40}"#);
+        for (extension, text) in [(Extension::Hashes(hashes), text), load] {
+            assert_eq!(Message::from(extension.clone()), envelope(text));
+            assert_eq!(Extension::decode(&envelope(text)), Ok(Some(extension)));
+        }
     }
 
     #[test]

@@ -8,6 +8,7 @@ use crate::factor::Factor;
 use crate::keyspace::Keyspace;
 use crate::spread::Spread;
 use quorate_strategies::{Choice, Conflict, Member, NodeId};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -19,11 +20,36 @@ pub struct Defaults {
     pub r: Level,
     pub w: Level,
     pub sloppy: bool,
+    #[serde(default, skip_serializing_if = "ReadRepair::blocks")]
+    pub read_repair: ReadRepair,
+}
+
+/// What a read does about the stale replicas that it meets.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ReadRepair {
+    #[default]
+    Blocking,
+    Background,
+    None,
+}
+
+impl ReadRepair {
+    /// Whether the reply waits until R replicas have what it shows.
+    pub fn blocks(&self) -> bool {
+        *self == ReadRepair::Blocking
+    }
 }
 
 impl Defaults {
     pub fn new(r: Level, w: Level, sloppy: bool) -> Defaults {
-        Defaults { r, w, sloppy }
+        Defaults { r, w, sloppy, read_repair: ReadRepair::Blocking }
+    }
+
+    #[must_use]
+    pub fn with_read_repair(self, read_repair: ReadRepair) -> Defaults {
+        Defaults { read_repair, ..self }
     }
 }
 
@@ -63,6 +89,9 @@ pub struct Guarantees {
     pub reads: Reads,
     /// The fewest nodes that have an acknowledged write.
     pub copies: usize,
+    /// What one read has returned, every later one finds, even if its write has not ended or has
+    /// failed.
+    pub reads_last: bool,
     #[serde(skip)]
     r: Vec<Level>,
     #[serde(skip)]
@@ -137,7 +166,10 @@ impl Guarantees {
         } else {
             Reads::Eventual
         };
+        let repairs = !is_sloppy && defaults.iter().all(|it| it.read_repair.blocks());
+        let reads_meet = r.iter().all(|later| r.iter().all(|it| spread.is_fresh(*later, *it)));
         Guarantees {
+            reads_last: is_paxos || repairs && reads_meet,
             keyspace: of.map(|it| it.name.clone()),
             prefix: of.map(|it| it.prefix.clone()).unwrap_or_default(),
             reads,
@@ -313,6 +345,26 @@ mod tests {
             of(&[Keyspace::locks("l")], &Choice::default(), &Factor::Total(3), &members, &[sloppy]);
         assert_eq!([all[0].reads, all[1].reads], [Reads::Eventual, Reads::Linearizable]);
         assert!(all[0].why_no_automatic_removal().is_some() && !all[0].is_fresh_at(All));
+    }
+
+    #[test]
+    fn without_blocking_repair_reads_stay_fresh_but_may_go_back() {
+        let members = Topology::first(3, 1).members;
+        for (r, mode, lasts) in [
+            (Quorum, ReadRepair::Blocking, true),
+            (Quorum, ReadRepair::Background, false),
+            (Quorum, ReadRepair::None, false),
+            (One, ReadRepair::Blocking, false),
+        ] {
+            let usual = Defaults::new(Quorum, All, false);
+            let defaults = [usual, Defaults::new(r, All, false).with_read_repair(mode)];
+            let (locks, factor) = ([Keyspace::locks("l")], Factor::Total(3));
+            let all = of(&locks, &Choice::default(), &factor, &members, &defaults);
+            assert_eq!(
+                (all[0].reads, all[0].reads_last, all[1].reads_last),
+                (Reads::Fresh, lasts, true)
+            );
+        }
     }
 
     #[test]

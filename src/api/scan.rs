@@ -1,4 +1,5 @@
-//! Scans: the keys of a cluster in token order, one page per request.
+//! Scans: the keys of a cluster in token order, one page per request. With `partitioning: ranges`
+//! that is the order of the keys.
 //!
 //! A page is requested with [`Operation::Scan`](crate::Operation::Scan). The reply is a
 //! [`Reply::Read`] whose only value is the packed page, so scans share the
@@ -24,7 +25,8 @@ pub const PAGE_BYTES: usize = 1 << 20;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Scan {
-    /// Only keys that begin with it are returned. The replicas still read all others.
+    /// Only keys that begin with it are returned. The replicas also read all others, unless the
+    /// partitioner keeps those keys together.
     pub prefix: Bytes,
     /// [`Page::cursor`] of the previous page. Empty for the first one.
     pub cursor: Bytes,
@@ -33,6 +35,10 @@ pub struct Scan {
     pub detail: Detail,
     /// Go on where the level cannot be met, and report that in [`Page::gaps`].
     pub partial: bool,
+    /// Only keys from this one on are returned.
+    pub start: Bytes,
+    /// Only keys before this one are returned. Empty: there is no end.
+    pub end: Bytes,
 }
 
 impl Default for Scan {
@@ -44,7 +50,26 @@ impl Default for Scan {
 impl Scan {
     /// The first page of the keys with this prefix.
     pub fn new(prefix: impl Into<Bytes>, limit: u32, detail: Detail) -> Scan {
-        Scan { prefix: prefix.into(), cursor: Bytes::new(), limit, detail, partial: false }
+        let (cursor, start, end) = Default::default();
+        Scan { prefix: prefix.into(), cursor, limit, detail, partial: false, start, end }
+    }
+
+    /// The same scan, of the keys from `start` up to before `end`. Either may be empty.
+    #[must_use]
+    pub fn between(self, start: impl Into<Bytes>, end: impl Into<Bytes>) -> Scan {
+        Scan { start: start.into(), end: end.into(), ..self }
+    }
+
+    /// Whether it has a start or an end.
+    pub fn is_bounded(&self) -> bool {
+        !self.start.is_empty() || !self.end.is_empty()
+    }
+
+    /// Whether a key has the prefix, and lies between the start and the end.
+    pub fn covers(&self, key: &[u8]) -> bool {
+        key.starts_with(&self.prefix)
+            && *self.start <= *key
+            && (self.end.is_empty() || *key < *self.end)
     }
 
     /// The same scan, continued at a cursor.

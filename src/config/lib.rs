@@ -600,6 +600,10 @@ members:
             ),
             (with("{limits: {key_bytes: 65535}}"), "cluster.limits.key_bytes"),
             (format!("{THREE}listen: {{http: '0.0.0.0:7'}}\n"), "cluster.users"),
+            (
+                with("{limits: {memory_mib: 256, value_bytes: 9000000}}"),
+                "cluster.limits.memory_mib",
+            ),
             (with("{limits: {buffer_mib: 64, value_bytes: 9000000}}"), "cluster.limits.buffer_mib"),
             (with(siblings), "cluster.limits.value_bytes"),
             (with("{replication: {w: one, remove_failed: true}}"), removes),

@@ -1,7 +1,9 @@
 //! The open form of a node's settings. A new setting is a field of one of these structs.
 
 use crate::NodeConfig;
+use quorate_api::guarantees::ReadRepair;
 use quorate_schema::{Extended, OutOfRange};
+use quorate_strategies::{Choice, Selection};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -53,13 +55,22 @@ pub struct ClusterExtras {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
-pub struct ReplicationExtras {}
+pub struct ReplicationExtras {
+    /// How a read repairs the stale replicas that it meets: `blocking` before it replies,
+    /// `background` afterwards, or `none`. Only `blocking` keeps a later read from returning an
+    /// older value.
+    #[serde(skip_serializing_if = "ReadRepair::blocks")]
+    #[schemars(extend("default" = "blocking"))]
+    pub read_repair: ReadRepair,
+}
 
 /// More fields of `cluster.strategies`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
-pub struct StrategiesExtras {}
+pub struct StrategiesExtras {
+    pub selection: Choice<Selection>,
+}
 
 /// More fields of `cluster.timing`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

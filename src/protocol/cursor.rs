@@ -53,15 +53,22 @@ pub fn share_of_ring(cursor: &[u8]) -> f64 {
 /// key that its client did not ask for.
 pub(crate) fn skip_to(prefix: &[u8], position: &Bytes) -> Bytes {
     let (token, key) = (storage::token(position), storage::client_key(position));
-    let below_prefix = match prefix.split_last().filter(|_| !key.starts_with(prefix)) {
-        None => return position.clone(),
-        Some(_) if key[..] > *prefix => {
-            return storage::records_in(TokenRange { start: token, end: token }).1;
-        }
+    if key.starts_with(prefix) {
+        position.clone()
+    } else if key[..] > *prefix {
+        storage::records_in(TokenRange { start: token, end: token }).1
+    } else {
+        storage::record_key(token, &key_below(prefix)).max(position.clone())
+    }
+}
+
+/// A lesser key, with hardly any between the two. For the empty key it is that itself.
+pub(crate) fn key_below(key: &[u8]) -> Vec<u8> {
+    match key.split_last() {
+        None => Vec::new(),
         Some((0, head)) => head.to_vec(),
         Some((last, head)) => [head, &[last - 1], &[u8::MAX; 8]].concat(),
-    };
-    storage::record_key(token, &below_prefix).max(position.clone())
+    }
 }
 
 #[cfg(test)]

@@ -365,7 +365,14 @@ impl Routing {
 
     /// A number for choices that shall differ between keys.
     pub(super) fn spread(&self, key: &[u8]) -> usize {
-        self.partitioner.token(key).0 as usize
+        match self.partitioner.is_ordered() {
+            true => xxhash_rust::xxh3::xxh3_64(key) as usize,
+            false => self.partitioner.token(key).0 as usize,
+        }
+    }
+
+    pub(super) fn partitioner(&self) -> &dyn Partitioner {
+        &*self.partitioner
     }
 
     /// The ranges that a node owns after any present move, ascending, each with all its owners.

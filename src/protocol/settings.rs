@@ -2,6 +2,7 @@
 
 use quorate_api::Level;
 use quorate_api::cluster::{Agreement, SharedSettings};
+use quorate_api::guarantees::Defaults;
 use quorate_config::{ClusterExtras, Limits, NodeConfig, Replication, Timing};
 use quorate_schema::{Extended, OutOfRange, check};
 use quorate_strategies::handoff::Kept;
@@ -13,6 +14,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// [`Settings`], and the later settings of the cluster.
 pub type Setup = Extended<Settings, ClusterExtras>;
+
+/// The settings of this node that bear on guarantees.
+pub(crate) fn defaults(settings: &Setup) -> Defaults {
+    settings.replication.defaults().with_read_repair(settings.extras.replication.read_repair)
+}
 
 /// The settings of a node. They change only with the topology.
 #[derive(Clone, Debug, PartialEq)]

@@ -116,6 +116,14 @@ pub(super) fn token(storage_key: &[u8]) -> Token {
     Token(token.map_or(0, |token| u64::from_be_bytes(*token)))
 }
 
+/// The highest token of the records up to a storage key.
+pub(super) fn last_token(position: &[u8]) -> u64 {
+    if *position >= all_records().1 {
+        return u64::MAX;
+    }
+    token(position).0.saturating_sub(u64::from(position.len() == PREFIX_BYTES))
+}
+
 /// How far a pass through all records is that has reached this storage key, from 0 to 1.
 pub(super) fn share_before(storage_key: &[u8]) -> f64 {
     match storage_key.first() {

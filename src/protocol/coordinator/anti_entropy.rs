@@ -8,6 +8,9 @@
 //!      ◄─Records───         … or, if n2 lacks records, which: then n1 leaves the hints
 //! ```
 //!
+//! Hashes are sent a page at a time. A page ends between two tokens if it can, and otherwise at a
+//! key, so any number of keys may share a token.
+//!
 //! Hinted handoff then reads each of these keys from all live owners, and repairs them. So there is
 //! one way to repair a record, and a key that was only being written is found to be equal by then.
 //! A linearizable key is repaired by the rules of Paxos: a copy could break an owner's promise.
@@ -22,9 +25,10 @@
 
 use crate::step_context::StepContext;
 use crate::table::Table;
-use crate::{Effect, Ticket, storage};
+use crate::{Effect, Ticket, storage, walk};
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use quorate_api::Message;
+use quorate_api::extension::{Extension, Hashes};
 use quorate_api::jobs::Job;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
@@ -32,9 +36,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The most records in one scan.
 const RECORDS: usize = 4_096;
-/// A scan that ends among the keys of one token is continued. Of more records than this, those with
-/// the least hashes are compared. The next [`Salt`] draws others.
-const MOST_RECORDS: usize = 4 * RECORDS;
 /// The size after which a scan ends.
 const BYTES: usize = 4 << 20;
 /// Ranges that are read at the same time, and that may wait for their turn.
@@ -59,31 +60,39 @@ pub(super) struct AntiEntropy {
     postponed: u32,
     reading: Table<Task>,
     waiting: VecDeque<Task>,
+    /// The peers and the ends of the lists that have further pages. None is begun twice.
+    long_lists: BTreeSet<(NodeId, Bytes)>,
 }
 
-/// The records of a range are to be read for a peer.
+/// Two storage keys, both excluded.
+type Span = (Bytes, Bytes);
+
+/// The records of a span are to be read for a peer.
 struct Task {
     peer: NodeId,
-    range: TokenRange,
+    span: Span,
     reason: Reason,
     salt: Salt,
-    /// If a scan was cut: the last storage key that it found, and the hashes and keys so far.
-    begun: Option<(Bytes, BTreeMap<u32, Bytes>)>,
-    /// The range ends earlier than was asked.
-    is_cut: bool,
+    /// Where the next page begins, unless it is the first.
+    position: Option<Bytes>,
 }
 
 impl Task {
-    fn new(peer: NodeId, range: TokenRange, reason: Reason, salt: Salt) -> Task {
-        Task { peer, range, reason, salt, begun: None, is_cut: false }
+    fn new(peer: NodeId, span: Span, reason: Reason, salt: Salt) -> Task {
+        Task { peer, span, reason, salt, position: None }
+    }
+
+    fn after(&self) -> Bytes {
+        self.position.as_ref().unwrap_or(&self.span.0).clone()
     }
 }
 
 enum Reason {
     /// The peer needs their hashes.
     List,
-    /// The peer has records with these hashes.
-    Compare(BTreeSet<u32>),
+    /// The peer has records with these hashes. `unseen`: those that this node has not found so
+    /// far, or none once it has found a record that the peer lacks.
+    Compare { theirs: BTreeSet<u32>, unseen: BTreeSet<u32> },
     /// The peer lacks the records with these hashes.
     Find(BTreeSet<u32>),
 }
@@ -104,7 +113,7 @@ impl AntiEntropy {
     pub fn new(sequence: u64) -> Self {
         // The distance ensures that tickets are never those of the replica.
         let reading = Table::new(sequence ^ (1 << 42));
-        let (hurried, waiting) = Default::default();
+        let (hurried, waiting, long_lists) = Default::default();
         AntiEntropy {
             next_us: 0,
             hurried,
@@ -113,6 +122,7 @@ impl AntiEntropy {
             postponed: 0,
             reading,
             waiting,
+            long_lists,
         }
     }
 
@@ -178,8 +188,12 @@ impl AntiEntropy {
             self.ended(peer);
         }
         send(ctx, peer, found.reply.unwrap_or_default());
-        for range in found.differing {
-            self.read(ctx, Task::new(peer, range, Reason::List, Salt(ctx.now.mono_us as u32)));
+        for span in found.differing.into_iter().map(storage::records_in) {
+            if self.long_lists.contains(&(peer, span.1.clone())) {
+                ctx.counters.differing_keys += 1;
+            } else {
+                self.read(ctx, Task::new(peer, span, Reason::List, Salt(ctx.now.mono_us as u32)));
+            }
         }
     }
 
@@ -193,22 +207,25 @@ impl AntiEntropy {
         &mut self,
         ctx: &mut StepContext,
         peer: NodeId,
-        range: TokenRange,
+        span: Span,
         (mut hashes, lacks): (Bytes, bool),
     ) {
-        if range.start > range.end {
+        if !storage::is_record(&span.0) || span.0 >= span.1 || span.1 > storage::all_records().1 {
             return;
         }
         let Ok(salt) = hashes.try_get_u32().map(Salt) else { return };
-        let hashes = std::iter::from_fn(|| hashes.try_get_u32().ok()).collect();
-        let reason = if lacks { Reason::Find(hashes) } else { Reason::Compare(hashes) };
-        self.read(ctx, Task::new(peer, range, reason, salt));
+        let theirs = BTreeSet::from_iter(std::iter::from_fn(|| hashes.try_get_u32().ok()));
+        let reason = match lacks {
+            true => Reason::Find(theirs),
+            false => Reason::Compare { unseen: theirs.clone(), theirs },
+        };
+        self.read(ctx, Task::new(peer, span, reason, salt));
     }
 
     /// Reads the records of a range when it is its turn. If too many wait, the next comparison will
     /// find the range again.
     fn read(&mut self, ctx: &mut StepContext, task: Task) {
-        if task.begun.is_some() {
+        if task.position.is_some() {
             self.waiting.push_front(task);
         } else if self.waiting.len() < WAITING {
             self.waiting.push_back(task);
@@ -223,8 +240,7 @@ impl AntiEntropy {
             && ctx.jobs.allows(ctx.now.mono_us)
             && let Some(task) = self.waiting.pop_front()
         {
-            let (first, until) = storage::records_in(task.range);
-            let after = task.begun.as_ref().map_or(first, |(last, _)| last.clone());
+            let (after, until) = (task.after(), task.span.1.clone());
             let ticket = self.reading.insert(task);
             let (limit, bytes) = (RECORDS, BYTES);
             ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
@@ -235,68 +251,68 @@ impl AntiEntropy {
         self.reading.contains(ticket)
     }
 
-    /// The records of a range were read. Returns the peer and the keys that it may lack.
+    /// A page was read. Returns the peer and the keys that it may lack.
     pub fn found(
         &mut self,
         ctx: &mut StepContext,
         ticket: Ticket,
         result: Result<Vec<(Bytes, Bytes)>, String>,
     ) -> Option<(NodeId, Vec<Bytes>)> {
-        let task = self.reading.remove(ticket)?;
+        let mut task = self.reading.remove(ticket)?;
         self.read_waiting(ctx);
-        let found = result.ok()?;
-        let Task { peer, range, reason, salt, begun, is_cut } = task;
-        let size: usize = found.iter().map(|(key, record)| key.len() + record.len()).sum();
-        let last = found.last().filter(|_| found.len() >= RECORDS || size >= BYTES);
-        let last = last.map(|(key, _)| key.clone());
-        let mut own = begun.map_or_else(BTreeMap::new, |(_, own)| own);
-        own.extend(found.into_iter().filter_map(|(storage_key, record)| {
+        let (peer, salt, is_list) = (task.peer, task.salt, matches!(task.reason, Reason::List));
+        if is_list {
+            self.long_lists.remove(&(peer, task.span.1.clone()));
+        }
+        let mut page = result.ok()?;
+        let (until, next) = cut(&task, &mut page);
+        let mut own = Vec::from_iter(page.into_iter().filter_map(|(storage_key, record)| {
             let hash = ctx.keyspaces.protocol_at(&storage_key).digest(&storage_key, &record);
             (hash != 0).then(|| (salt.shorten(hash), storage::client_key(&storage_key)))
         }));
-        while own.len() > MOST_RECORDS {
-            own.pop_last();
-        }
-        if let Some(last) = last {
-            // The range ends with that token, of which there may be more keys.
-            let end = storage::token(&last);
-            let is_narrowed = end < range.end;
-            if is_narrowed && matches!(reason, Reason::List) {
-                let rest = TokenRange { start: Token(end.0 + 1), ..range };
-                self.read(ctx, Task::new(peer, rest, Reason::List, salt));
+        let after = task.after();
+        match &mut task.reason {
+            Reason::List => {
+                let hashes = BTreeSet::from_iter(own.drain(..).map(|it| it.0));
+                list(ctx, peer, (after, until), (salt, &hashes), false);
             }
-            let (range, begun) = (TokenRange { end, ..range }, Some((last, own)));
-            let is_cut = is_cut || is_narrowed;
-            self.read(ctx, Task { peer, range, reason, salt, begun, is_cut });
+            Reason::Find(lacking) => own.retain(|it| lacking.contains(&it.0)),
+            Reason::Compare { theirs, unseen } => {
+                own.iter().for_each(|it| _ = unseen.remove(&it.0));
+                own.retain(|it| !theirs.contains(&it.0));
+                // Only one of the two asks for repairs. Otherwise both would repair the same keys.
+                if !own.is_empty() {
+                    unseen.clear();
+                } else if next.is_none() && !unseen.is_empty() {
+                    list(ctx, peer, task.span.clone(), (salt, unseen), true);
+                }
+            }
+        }
+        if next.is_some() {
+            self.long_lists.extend(is_list.then(|| (peer, task.span.1.clone())));
+            self.read(ctx, Task { position: next, ..task });
+        }
+        if own.is_empty() {
             return None;
         }
-        ctx.counters.differing_keys += u64::from(own.len() == MOST_RECORDS);
-        if let Reason::Compare(theirs) = &reason
-            && let Some(greatest) = theirs.last().filter(|_| theirs.len() == MOST_RECORDS)
-        {
-            own.retain(|hash, _| hash <= greatest);
-        }
-        let hashes: BTreeSet<u32> = own.keys().copied().collect();
-        match reason {
-            Reason::List => {
-                list(ctx, peer, range, (salt, &hashes), false);
-                return None;
-            }
-            Reason::Find(lacking) => own.retain(|hash, _| lacking.contains(hash)),
-            // Only if nothing is left to do here. Otherwise both would repair the same keys.
-            Reason::Compare(theirs) if hashes.is_subset(&theirs) => {
-                let lacking: BTreeSet<u32> = theirs.difference(&hashes).copied().collect();
-                if !lacking.is_empty() && !is_cut {
-                    list(ctx, peer, range, (salt, &lacking), true);
-                }
-                return None;
-            }
-            Reason::Compare(theirs) => own.retain(|hash, _| !theirs.contains(hash)),
-        }
-        *ctx.counters.differing_parts.entry(peer).or_default() += u64::from(!own.is_empty());
+        *ctx.counters.differing_parts.entry(peer).or_default() += 1;
         ctx.counters.differing_keys += own.len() as u64;
-        Some((peer, own.into_values().collect()))
+        Some((peer, own.into_iter().map(|it| it.1).collect()))
     }
+}
+
+/// The storage key before which a page ends, and the one after which the next page begins.
+fn cut(task: &Task, page: &mut Vec<(Bytes, Bytes)>) -> (Bytes, Option<Bytes>) {
+    let is_full = page.len() >= RECORDS || walk::size(page) >= BYTES;
+    let Some((last, _)) = page.last().filter(|_| is_full) else {
+        return (task.span.1.clone(), None);
+    };
+    let boundary = storage::record_key(storage::token(last), b"");
+    if boundary > task.after() {
+        page.retain(|it| it.0 < boundary);
+        return (boundary.clone(), Some(boundary));
+    }
+    ([&last[..], &[0]].concat().into(), Some(last.clone()))
 }
 
 /// Begins a comparison. False: this node has nothing to compare with that peer.
@@ -321,7 +337,7 @@ fn send(ctx: &mut StepContext, peer: NodeId, summary: Bytes) {
 fn list(
     ctx: &mut StepContext,
     peer: NodeId,
-    range: TokenRange,
+    span: Span,
     (salt, records): (Salt, &BTreeSet<u32>),
     lacks: bool,
 ) {
@@ -330,7 +346,13 @@ fn list(
     ctx.counters.comparison_bytes += hashes.len() as u64;
     ctx.jobs.cost(Job::Repair).sent.add(records.len(), hashes.len());
     let (epoch, hashes) = (ctx.routing.epoch(), hashes.freeze());
-    ctx.send(peer, Message::Records { epoch, range, hashes, lacks });
+    let end = Token(storage::last_token(&span.1));
+    let range = TokenRange { start: storage::token(&span.0), end };
+    let message = match storage::records_in(range) == span {
+        true => Message::Records { epoch, range, hashes, lacks },
+        false => Extension::Hashes(Hashes::new(epoch, span, hashes, lacks)).into(),
+    };
+    ctx.send(peer, message);
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use super::stand_ins::may_go;
 use super::{ClientRequest, Coordinator, Purpose};
 use crate::step_context::StepContext;
 use crate::{Counters, Ticket, storage};
+use quorate_api::extension::Hashes;
 use quorate_api::{Message, jobs};
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
@@ -126,9 +127,21 @@ impl Coordinator {
                 self.anti_entropy.compare(ctx, from, &summary);
             }
             Message::Records { epoch, range, hashes, lacks } if epoch == ctx.routing.epoch() => {
-                self.anti_entropy.listed(ctx, from, range, (hashes, lacks));
+                self.anti_entropy.listed(ctx, from, storage::records_in(range), (hashes, lacks));
             }
             _ => {}
+        }
+    }
+
+    /// The same for a page that is bounded by keys.
+    pub fn compared_keys(&mut self, ctx: &mut StepContext, from: NodeId, page: Hashes) {
+        if page.epoch == ctx.routing.epoch() {
+            self.anti_entropy.listed(
+                ctx,
+                from,
+                (page.after, page.until),
+                (page.hashes, page.lacks),
+            );
         }
     }
 

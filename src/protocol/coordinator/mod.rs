@@ -277,6 +277,8 @@ impl Coordinator {
         if id == UNTRACKED {
             return;
         }
+        let has_refused = matches!(message, Message::Refused { .. });
+        ctx.membership.selecting.answered(id, from, ctx.now.mono_us, has_refused);
         let held = match self.pending.get_mut(id) {
             Some(pending) => {
                 self.recorder.heard(ctx.now.mono_us, pending, from, &message);
@@ -292,9 +294,7 @@ impl Coordinator {
             self.stand_ins.refusing.insert(from);
         }
         self.touch(ctx, id, |pending, ctx| {
-            if let (Pending::Read(read), false) =
-                (&mut *pending, matches!(message, Message::Refused { .. }))
-            {
+            if let (Pending::Read(read), false) = (&mut *pending, has_refused) {
                 read.heard(ctx, from, sender);
             }
             pending.answer(ctx, id, from, message);

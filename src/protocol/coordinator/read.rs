@@ -12,7 +12,8 @@
 //! The reply waits until R replicas have stored the record that it shows. Otherwise a client could
 //! read a new value and then, with the next read, an old one: a write that failed or is still in
 //! progress may be on a single replica. If the repair is not done at the deadline, the read fails.
-//! This is Cassandra's blocking read repair.
+//! This is Cassandra's blocking read repair. With `read_repair: background` a client's read
+//! replies at once, and with `none` it repairs nothing. The reads of jobs and deletes always wait.
 //!
 //! Tombstones are merged and repaired like any other record. A nearly full disk takes a repair only
 //! after the read has tried in vain to do without it.
@@ -36,6 +37,7 @@ use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
 use crate::wheel::TICK_US;
 use bytes::Bytes;
+use quorate_api::guarantees::ReadRepair;
 use quorate_api::{Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
 use quorate_config::ReadFanout;
 use quorate_strategies::NodeId;
@@ -210,6 +212,9 @@ impl Read {
 
     fn ask(&mut self, ctx: &mut StepContext, id: RequestId, position: usize) {
         self.asked.insert(position);
+        if self.is_of_client() {
+            ctx.membership.selecting.asked(id, self.owners.at(position), ctx.now.mono_us);
+        }
         let request = self.request(id, position);
         let message = match self.purpose {
             Purpose::Collect { .. } => Message::ReadSynced { request },
@@ -300,15 +305,29 @@ impl Read {
         if self.purpose == Purpose::Rebuild {
             stale = stale.union(self.unreadable);
         }
-        if stale.is_empty() {
+        let mode = self.repair_mode(ctx);
+        if mode == ReadRepair::None {
+            stale = Set::default();
+        }
+        ctx.counters.read_repairs += u64::from(!stale.is_empty());
+        if !mode.blocks() {
+            self.finish(ctx);
+            return stale.positions().for_each(|position| self.repair(ctx, id, position));
+        } else if stale.is_empty() {
             return self.finish_or_confirm(ctx, id);
         }
         (self.state, self.has_differed) = (State::Repairing, true);
-        ctx.counters.read_repairs += 1;
         for position in stale.positions() {
             self.repair(ctx, id, position);
         }
         self.finish_if_repaired(ctx, id);
+    }
+
+    fn repair_mode(&self, ctx: &StepContext) -> ReadRepair {
+        match self.purpose {
+            Purpose::Reply | Purpose::Scan { .. } => ctx.settings.extras.replication.read_repair,
+            _ => ReadRepair::Blocking,
+        }
     }
 
     fn repair(&mut self, ctx: &mut StepContext, id: RequestId, position: usize) {
@@ -334,6 +353,9 @@ impl Read {
         position: usize,
         record: Option<Record>,
     ) {
+        if self.repair_mode(ctx) == ReadRepair::None {
+            return;
+        }
         let both = match (&self.merged, &record) {
             (Some(merged), Some(record)) => {
                 Some(ctx.resolver_of(&self.client.key).merge(merged, record))

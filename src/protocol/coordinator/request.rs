@@ -39,6 +39,8 @@ pub fn check(ctx: &StepContext, protocol: KeyProtocol, request: &Request) -> Res
     }
     if let Operation::Scan(scan) = &request.operation {
         at_most("the prefix", scan.prefix.len(), limit)?;
+        at_most("the start key", scan.start.len(), limit)?;
+        at_most("the end key", scan.end.len(), limit)?;
         at_most("the cursor", scan.cursor.len(), CONTEXT_BYTES)?;
     }
     if let Operation::Restore(record) = &request.operation {

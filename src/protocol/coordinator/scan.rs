@@ -14,6 +14,7 @@
 //! * Only owners are asked, also if the cluster has sloppy quorums.
 //! * A [`partial`] scan has the same guarantees outside the gaps that it reports.
 
+mod bounds;
 mod partial;
 mod probe;
 mod round;
@@ -51,6 +52,8 @@ pub(super) struct Scan {
     /// All keys up to this storage key are handled.
     position: Bytes,
     start: Bytes,
+    /// The scan ends before this storage key.
+    until: Bytes,
     /// Without its cursor.
     page: Page,
     /// Of the keys and records behind its entries.
@@ -108,11 +111,11 @@ impl Scan {
             let why = format!("the limit is {}; allowed: 1 to {LIMIT_MAX}", query.limit);
             return Err(Failure::Invalid(why));
         }
-        let start = match (&query.cursor[..], &client.key[..]) {
-            ([], []) => storage::record_key(Token(0), b""),
-            ([], key) => storage::record_key(storage::token(&ctx.routing.storage_key(key)), b""),
-            (given, _) => cursor::position(given)?,
-        };
+        if !query.end.is_empty() && query.start > query.end {
+            let why = "the start key is after the end key; allowed: a start up to the end";
+            return Err(Failure::Invalid(why.to_string()));
+        }
+        let (start, until) = bounds::of(ctx.routing, &query, &client.key)?;
         let timeout_ms = client.timeout_ms.unwrap_or(ctx.settings.timing.read_timeout_ms);
         Ok(Scan {
             client,
@@ -121,6 +124,7 @@ impl Scan {
             deadline_us: ctx.now.mono_us + u64::from(timeout_ms) * 1_000,
             position: start.clone(),
             start,
+            until,
             page: Page::default(),
             bytes: 0,
             effort: Effort { rounds: 0, records: 0, width: 1, factor: 1 },
@@ -156,6 +160,10 @@ impl Scan {
 
     /// Begins a round. Returns when `sweep` must be called.
     pub fn begin(&mut self, ctx: &mut StepContext, id: RequestId) -> u64 {
+        if self.position >= self.until {
+            self.reply(ctx, None);
+            return self.deadline_us;
+        }
         let (after, limit) = match self.probe.as_ref().and_then(Probe::next_token) {
             Some(token) => (storage::record_key(Token(token), b""), 1),
             None => (self.position.clone(), self.records_to_read()),
@@ -165,7 +173,7 @@ impl Scan {
             id,
             epoch: ctx.routing.epoch(),
             after,
-            until: storage::all_records().1,
+            until: self.until.clone(),
             prefix: self.query.prefix.clone(),
             limit,
             bytes: room.min(limit as usize * BYTES_PER_RECORD) as u32,
@@ -231,7 +239,7 @@ impl Scan {
                 self.effort.rounds += 1;
                 if listing.is_cut {
                     self.effort.records += self.records_to_read();
-                } else {
+                } else if self.is_sparse(ctx, &listing) {
                     self.effort.width = (8 * self.effort.width).min(ROUND_RANGES);
                 }
                 // Reading more helps only if the filter or tombstones have emptied the listings.
@@ -244,6 +252,13 @@ impl Scan {
             }
             phase => self.phase = phase,
         }
+    }
+
+    /// Whether the next round needs more ranges. In key order, the owners of later ones would read
+    /// what the page has no room for, and the first round covers only a part of one.
+    fn is_sparse(&self, ctx: &StepContext, listing: &Listing) -> bool {
+        let is_short = 2 * listing.candidates.len() < self.missing() as usize;
+        !ctx.routing.partitioner().is_ordered() || self.effort.rounds > 1 && is_short
     }
 
     /// The read of a disputed key has ended.
@@ -307,6 +322,9 @@ impl Scan {
     /// Takes what a listing has decided, and decides what comes next.
     fn advance(&mut self, ctx: &mut StepContext, mut listing: Listing, failure: Option<Failure>) {
         let from = self.position.clone();
+        if self.query.is_bounded() {
+            listing.candidates.retain(|it| self.query.covers(&storage::client_key(&it.place)));
+        }
         let failure = self.take_known(ctx, &mut listing).err().or(failure);
         self.pass_gaps(&mut listing, &from);
         let is_spent = self.effort.rounds >= PAGE_ROUNDS || self.effort.records >= PAGE_RECORDS;
@@ -314,7 +332,7 @@ impl Scan {
             self.reply(ctx, failure);
         } else if !listing.candidates.is_empty() {
             self.gather(ctx, listing);
-        } else if is_spent || self.position >= storage::all_records().1 {
+        } else if is_spent || self.position >= self.until {
             self.reply(ctx, None);
         } else {
             self.follow_up = Some(FollowUp::AttemptAgain);
@@ -370,7 +388,7 @@ impl Scan {
     fn reply(&mut self, ctx: &mut StepContext, failure: Option<Failure>) {
         self.phase = Phase::Replied;
         let mut page = std::mem::take(&mut self.page);
-        page.cursor = cursor::encode(&self.position);
+        page.cursor = cursor::encode(&self.position).filter(|_| self.position < self.until);
         let reply = match failure {
             Some(failure) if self.position == self.start => Reply::Failed(failure),
             _ => Reply::Read(page.pack()),

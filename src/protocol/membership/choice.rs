@@ -1,12 +1,11 @@
-//! Which members are slow, and whom to ask first.
+//! Which members are slow or far away, and whom to ask first.
 
 use super::{Membership, SLOW_US};
 use crate::routing::{Owners, Set};
 use crate::{Health, Settings};
 use quorate_strategies::NodeId;
-
-/// Reads within this time prefer the same peer, so that they share frames and wake-ups.
-const TOGETHER_US: u64 = 2_000;
+use quorate_strategies::selection::Candidate;
+use smallvec::SmallVec;
 
 /// The members in other data centres than this node, ascending.
 pub(super) fn remote(settings: &Settings) -> Vec<NodeId> {
@@ -53,16 +52,11 @@ impl Membership {
     pub fn slow(&self, owners: &Owners, now_us: u64) -> Set {
         let mut slow = Set::default();
         for (position, owner) in owners.as_slice().iter().enumerate() {
-            if self.is_slow(*owner, now_us) {
+            if self.candidate(*owner, now_us).is_slow {
                 slow.insert(position);
             }
         }
         slow
-    }
-
-    fn is_slow(&self, id: NodeId, now_us: u64) -> bool {
-        self.is_flapping(id, now_us)
-            || self.index(id).is_some_and(|index| self.members[index].slow_until_us > now_us)
     }
 
     /// The first choice for a write. One that can be sent only `once` must not be what finds out
@@ -75,27 +69,58 @@ impl Membership {
     }
 
     fn rank(&self, id: NodeId, now_us: u64) -> (bool, bool, bool, bool) {
-        let is_remote = self.remote.binary_search(&id).is_ok();
-        (self.is_slow(id, now_us), id != self.id, self.health(id) != Health::Up, is_remote)
+        let it = self.candidate(id, now_us);
+        (it.is_slow, !it.is_own, it.is_suspect, it.is_remote)
     }
 
-    /// Chooses the owner to ask first. Owners that were not slow recently come first. Among equals,
-    /// this node itself comes first, then nodes that are up, and of these the ones in its
-    /// data centre.
-    pub fn first_choice(&self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
-        among.positions().min_by_key(|position| self.rank(owners.at(*position), now_us))
+    fn candidate(&self, id: NodeId, now_us: u64) -> Candidate {
+        let (member, mut it) = (self.index(id).map(|at| &self.members[at]), Candidate::new(id));
+        it.is_own = id == self.id;
+        it.is_remote = self.remote.binary_search(&id).is_ok();
+        it.is_slow = member.is_some_and(|it| it.slow_until_us.max(it.damped_until_us) > now_us);
+        it.is_suspect = member.is_none_or(|it| it.liveness.health() != Health::Up);
+        it.round_trip_us = if it.is_own { Some(0) } else { member.and_then(|it| it.distance.us()) };
+        it
     }
 
-    /// Like [`Self::first_choice`], but among equals it takes the peer that was just asked.
+    /// The owner that the selection strategy would ask next.
     pub fn reader(&mut self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
-        let recent = (now_us < self.reader.1).then_some(self.reader.0);
-        let chosen = among.positions().min_by_key(|position| {
-            let id = owners.at(*position);
-            (self.rank(id, now_us), Some(id) != recent)
-        })?;
-        if recent.is_none() && owners.at(chosen) != self.id {
-            self.reader = (owners.at(chosen), now_us + TOGETHER_US);
+        let candidates = among.positions().map(|at| self.candidate(owners.at(at), now_us));
+        let candidates = SmallVec::<[Candidate; 5]>::from_iter(candidates);
+        let last = candidates.len().checked_sub(1)?;
+        let chosen = self.selecting.choose(now_us, self.members.len(), &candidates);
+        among.positions().nth(chosen.min(last))
+    }
+
+    /// A batch of a peer has answered one that this node sent so long ago, waiting aside.
+    pub fn measured(&mut self, id: NodeId, now_us: u64, round_trip_us: u64) {
+        if let Some(index) = self.index(id) {
+            self.members[index].distance.add(now_us, round_trip_us);
         }
-        Some(chosen)
+    }
+}
+
+/// The shortest round trip in the latest two windows that had any.
+#[derive(Default)]
+pub(super) struct Distance {
+    shortest_us: Option<[u64; 2]>,
+    window_ends_us: u64,
+}
+
+impl Distance {
+    /// Long enough for some heartbeats to get through a busy node at once.
+    const WINDOW_US: u64 = 15_000_000;
+
+    fn add(&mut self, now_us: u64, round_trip_us: u64) {
+        let [earlier, latest] = self.shortest_us.get_or_insert([round_trip_us; 2]);
+        if now_us >= self.window_ends_us {
+            (*earlier, *latest) = (*latest, round_trip_us);
+            self.window_ends_us = now_us + Self::WINDOW_US;
+        }
+        *latest = round_trip_us.min(*latest);
+    }
+
+    fn us(&self) -> Option<u64> {
+        self.shortest_us.map(|[earlier, latest]| earlier.min(latest))
     }
 }

@@ -54,11 +54,12 @@
 mod choice;
 mod gossip;
 mod liveness;
+mod selecting;
 mod watchers;
 
 use super::routing::{Owners, Set};
 use super::status::MemberChange;
-use super::{Boot, Counters, Effect, Event, Health, MemberStatus, Now, Settings, Timer};
+use super::{Boot, Counters, Effect, Event, Health, MemberStatus, Now, Settings, Setup, Timer};
 pub(super) use liveness::Beat;
 use liveness::{Contact, FAREWELL, Heard, Liveness};
 use quorate_api::{MemberState, Message};
@@ -110,13 +111,12 @@ pub(super) struct Membership {
     stopped: bool,
     /// The longest time that it has lately taken to get a version from another member.
     pub issued_after_us: u64,
-    /// The peer that reads prefer, and until when.
-    reader: (NodeId, u64),
     /// The same for the answers of a majority about a linearizable key: to any request, and to
     /// a Prepare alone, which waits for disks.
     pub majority_us: [u64; 2],
     /// The patience of a proposal that got no promises in time. Only the next one inherits it.
     pub backoff_us: u64,
+    pub selecting: selecting::Selecting,
     random: Xoshiro256PlusPlus,
 }
 
@@ -127,6 +127,7 @@ struct Member {
     muted: bool,
     /// Until this time other members are asked first, because this one did not answer in time.
     slow_until_us: u64,
+    distance: choice::Distance,
     /// The members with which this one exchanges heartbeats, by their places.
     watchers: Vec<usize>,
     /// Whether this node is one of them.
@@ -151,6 +152,7 @@ impl Member {
             liveness,
             muted: false,
             slow_until_us: 0,
+            distance: Default::default(),
             watchers: Vec::new(),
             is_watched: false,
             probed_until_us: 0,
@@ -205,7 +207,7 @@ pub(super) fn is_plausible(incarnation: u64, now: Now) -> bool {
 }
 
 impl Membership {
-    pub fn new(settings: &Settings, boot: Boot, now: Now) -> Self {
+    pub fn new(settings: &Setup, boot: Boot, now: Now) -> Self {
         let timing = &settings.timing;
         let heartbeat_interval_us = u64::from(timing.heartbeat_interval_ms) * 1_000;
         let mut membership = Membership {
@@ -227,7 +229,7 @@ impl Membership {
             starting: true,
             stopped: false,
             issued_after_us: 0,
-            reader: (settings.id, 0),
+            selecting: selecting::Selecting::new(settings),
             majority_us: [0; 2],
             backoff_us: 0,
             phase_us: None,
@@ -334,6 +336,7 @@ impl Membership {
                 ctx.event(event);
             }
         }
+        self.selecting.expire(now_us);
         self.report_silent();
         self.hear_watchers(ctx);
         self.spread_news(ctx);

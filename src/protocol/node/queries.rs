@@ -70,6 +70,11 @@ impl Node {
         storage::token(&self.routing.storage_key(key))
     }
 
+    /// The records that this node has read for the scans of clients, returned or not.
+    pub fn scanned_records(&self) -> u64 {
+        self.replica.listed_records
+    }
+
     pub fn counters(&self) -> &Counters {
         &self.counters
     }
@@ -187,7 +192,7 @@ impl Node {
     pub fn hello(&self) -> Hello {
         let address = self.settings.addresses.get(&self.settings.id).map(|it| it.grpc.clone());
         let mut hello = Hello::new(self.agreement().cloned());
-        let defaults = self.settings.replication.defaults();
+        let defaults = crate::settings::defaults(&self.settings);
         hello.node = address.map(|it| NodeInfo::new(it, defaults).into());
         hello
     }

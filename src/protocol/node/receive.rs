@@ -63,6 +63,10 @@ impl Node {
             self.counters.copies_dropped += 1;
             return;
         };
+        if sender.knows_us {
+            let left_us = header.heard.sent_us.saturating_add(header.heard.held_us);
+            self.membership.measured(header.from, now.mono_us, now.mono_us.saturating_sub(left_us));
+        }
         if sender.newest {
             self.coordinator.handoff.heard(header.from, header.votes, now.mono_us);
         }
@@ -212,6 +216,11 @@ impl Node {
                     self.verify_fence(now, out);
                 }
             }
+            Extension::Hashes(hashes) if !self.is_purging() => {
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.compared_keys(&mut ctx, from, hashes);
+            }
+            Extension::Load(load) => self.membership.selecting.told(from, now.mono_us, load),
             Extension::Vote(vote) => self.vote(now, from, vote, out),
             Extension::Intent(intent) => self.placer.prepare(&self.settings, &self.routing, intent),
             // A hello is for the shell.

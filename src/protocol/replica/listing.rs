@@ -51,6 +51,7 @@ impl Replica {
             Ok(records) => records,
             Err(reason) => return refuse(ctx, from, request.id, reason),
         };
+        self.listed_records += records.len() as u64;
         let bytes: usize = records.iter().map(|(place, record)| place.len() + record.len()).sum();
         let is_cut = records.len() >= request.limit as usize || bytes >= request.bytes as usize;
         let last = records.last().filter(|_| is_cut);

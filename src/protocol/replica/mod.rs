@@ -68,6 +68,8 @@ pub(super) struct Replica {
     queued_bytes: usize,
     /// What the listings in progress have asked for.
     listing_bytes: usize,
+    /// The records that all listings have read.
+    pub listed_records: u64,
     /// The most loads, saves and queued changes. Further requests are refused as "overloaded".
     limit: usize,
     /// Set after a save has failed. Other replicas may have the version that could not be saved
@@ -181,6 +183,7 @@ impl Replica {
             queued: 0,
             queued_bytes: 0,
             listing_bytes: 0,
+            listed_records: 0,
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
             space: Space::Enough,
@@ -266,7 +269,7 @@ impl Replica {
             return refuse(ctx, from, id, Refused::Overloaded);
         }
         let (sent_us, expires_us) = (sender.latest_us, sender.own_us(deadline_us));
-        let asked = Asked { from, id, epoch, expires_us, syncs };
+        let asked = Asked { from, id, epoch, since_us: ctx.now.mono_us, expires_us, syncs };
         match job {
             Some(job) => {
                 let work = Work { sent_us, expires_us, syncs, ..Work::new(from, id, job) };

@@ -4,6 +4,7 @@ use super::{Change, Confirmation, Load, Replica, decode, is_expired, mark, refus
 use crate::step_context::StepContext;
 use crate::{Effect, Ticket, storage};
 use bytes::Bytes;
+use quorate_api::extension::{self, Extension};
 use quorate_api::{Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 
@@ -13,6 +14,7 @@ pub(super) struct Asked {
     pub from: NodeId,
     pub id: RequestId,
     pub epoch: u64,
+    pub since_us: u64,
     pub expires_us: u64,
     pub syncs: bool,
 }
@@ -42,7 +44,16 @@ impl Replica {
                 let change = Change { from, id, answer: Confirmation::Found(record) };
                 mark(ctx, &mut self.saves.open, storage::SYNCED, Some(change));
             }
-            Ok(record) => ctx.send(from, Message::Found { id, record }),
+            Ok(record) => {
+                if ctx.membership.selecting.reports_to(from, ctx.now.mono_us) {
+                    let load = extension::Load::new(
+                        self.loads.len() as u32,
+                        ctx.now.mono_us - asked.since_us,
+                    );
+                    ctx.send(from, Extension::Load(load).into());
+                }
+                ctx.send(from, Message::Found { id, record })
+            }
         }
     }
 

@@ -7,6 +7,7 @@ mod collection;
 mod members;
 mod partial_scans;
 mod protection;
+mod ranges;
 mod reads;
 mod repair;
 mod replicas;
@@ -99,6 +100,8 @@ struct Cluster {
     /// Every effect of every node, as text.
     log: Vec<String>,
     logs: bool,
+    /// The records that scans have read from the disks.
+    scanned: usize,
 }
 
 /// Settings of `n` copies on `members` nodes, with beats of 100 ms.
@@ -164,6 +167,7 @@ impl Cluster {
             events: Vec::new(),
             log: Vec::new(),
             logs: true,
+            scanned: 0,
         }
     }
 
@@ -261,7 +265,8 @@ impl Cluster {
                         true => Err("damaged".to_string()),
                         false => Ok((key.clone(), record.clone())),
                     });
-                    let result = result.collect();
+                    let result: Result<Vec<_>, _> = result.collect();
+                    self.scanned += result.as_ref().map_or(0, Vec::len);
                     self.step(id, Input::Scanned { ticket, result });
                 }
                 Effect::Remove { ticket, key } => self.save(id, ticket, key, None),

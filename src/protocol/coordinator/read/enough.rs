@@ -159,6 +159,12 @@ impl Read {
             self.follow_up.get_or_insert(FollowUp::LookAt(at_us));
             return;
         }
+        if matches!(reason, Refused::Overloaded) && self.is_of_client() {
+            let what = format!(
+                "no room for the answer of {from} (`limits.in_flight`, `limits.buffer_mib`)"
+            );
+            return self.fail(ctx, Failure::Overloaded { what });
+        }
         let ((acks, needed), reason) = (self.quorum.progress(self.done()), describe(from, reason));
         self.fail(ctx, Failure::Refused { acks, needed, reason, maybe_done: false });
     }

@@ -12,22 +12,13 @@ use super::probe::Probe;
 use super::round::{Listing, Round, State};
 use super::{FollowUp, Phase, Scan};
 use crate::step_context::StepContext;
-use crate::storage;
+use crate::storage::{self, last_token};
 use bytes::Bytes;
 use quorate_api::Failure;
 use quorate_api::scan::{Gap, GapKind};
 use quorate_strategies::Token;
 use quorate_strategies::partitioning::TokenRange;
 use std::ops::Range;
-
-/// The highest token of the keys up to a position.
-fn last_token(position: &Bytes) -> u64 {
-    if *position >= storage::all_records().1 {
-        return u64::MAX;
-    }
-    let token = storage::token(position);
-    token.0.saturating_sub(u64::from(*position == storage::record_key(token, b"")))
-}
 
 impl Listing {
     /// Takes the listed copies of the disputed keys among these candidates.

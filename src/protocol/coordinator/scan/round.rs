@@ -89,7 +89,7 @@ pub struct Listing {
 }
 
 impl Round {
-    /// Covers at most `width` ranges from `request.after` on.
+    /// Covers at most `width` ranges between the keys of the request.
     pub fn new(
         ctx: &StepContext,
         request: ListRequest,
@@ -98,7 +98,7 @@ impl Round {
         width: usize,
     ) -> Result<Round, Failure> {
         let needs_majority = ctx.keyspaces.has_linearizable_keys(&request.prefix);
-        let mut spans = Vec::new();
+        let (mut spans, last) = (Vec::new(), Token(storage::last_token(&request.until)));
         for (end, owners) in ctx.routing.spans(storage::token(&request.after)).take(width) {
             let owners = ctx.located(owners);
             let level = Quorum::new(level, &owners)?;
@@ -106,7 +106,10 @@ impl Round {
             if needs_majority {
                 quorum = quorum.and(Quorum::new(Level::Quorum, &owners)?);
             }
-            spans.push(Span { end, owners, level, quorum });
+            spans.push(Span { end: end.min(last), owners, level, quorum });
+            if end >= last {
+                break;
+            }
         }
         Ok(Round {
             request,
@@ -122,7 +125,7 @@ impl Round {
 
     fn end(&self) -> Bytes {
         let end = self.spans.last().map_or(Token(u64::MAX), |span| span.end);
-        storage::records_in(TokenRange { start: end, end }).1
+        storage::records_in(TokenRange { start: end, end }).1.min(self.request.until.clone())
     }
 
     fn those(&self, owners: &Owners, source: Source) -> Set {
@@ -174,7 +177,7 @@ impl Round {
             };
             while (asks_all || !quorum.is_met(asked))
                 && let Some(position) =
-                    ctx.membership.first_choice(owners, worth_asking(asked), ctx.now.mono_us)
+                    ctx.membership.reader(owners, worth_asking(asked), ctx.now.mono_us)
             {
                 asked.insert(position);
                 self.sources.insert(owners.at(position), Source::Silent);
