@@ -36,6 +36,7 @@ mod members;
 mod node_faults;
 mod ordered_faults;
 mod plot;
+mod ranges;
 mod reference;
 mod releases;
 mod scripts;

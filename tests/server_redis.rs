@@ -298,3 +298,53 @@ fn a_taken_port_stops_a_node_only_if_it_was_asked_for() {
     cluster.wait_ready(1);
     Client::new(address).expect("PING => +PONG");
 }
+
+#[test]
+fn a_scan_of_key_ranges_is_in_order_however_long_the_common_prefix() {
+    let (_cluster, ports) = start(1, "engine: memory, strategies: {partitioning: ranges}");
+    let long = (0..5_000).map(|it| format!("tenant/0042/orders/2027/{it:04}"));
+    let keys = Vec::from_iter(["a".into()].into_iter().chain(long).chain(["z".into()]));
+    let mut client = Client::new(ports[0]);
+    keys.chunks(1_000).for_each(|it| client.expect(&format!("MSET {} v => +OK", it.join(" v "))));
+    let (mut cursor, mut found) = ("0".to_string(), Vec::new());
+    while found.is_empty() || cursor != "0" {
+        let reply = client.ask(&format!("SCAN {cursor}")).replace(['[', ']'], "");
+        let mut words = reply.split_whitespace().map(String::from);
+        cursor = words.next().unwrap();
+        assert!(words.clone().count() <= 2_011, "a reply stays small");
+        found.extend(words);
+    }
+    assert_eq!(found, keys);
+    let (start, end) = (&keys[4_000], &keys[4_002]);
+    client.expect(&format!(
+        "SCAN 0 START {start} END {end} => [0 [{start} {}]]
+        SCAN 9007199254740994 => -ERR invalid cursor: it is of another node…",
+        keys[4_001]
+    ));
+}
+
+#[test]
+fn large_values_wait_or_are_refused_and_close_no_connection() {
+    let limits =
+        "limits: {buffer_mib: 64}, timing: {read_timeout_ms: 60000, write_timeout_ms: 60000}";
+    let (_cluster, ports) = start(1, &format!("engine: memory, {limits}"));
+    let set = large_set(1_000_000);
+    let (head, tail) = set.split_at(900_000);
+    let mut clients = Vec::from_iter((0..80).map(|_| Client::new(ports[0])));
+    for client in &mut clients {
+        client.expect("PING => +PONG");
+        client.0.get_mut().write_all(head.as_bytes()).unwrap();
+    }
+    let replies = Vec::from_iter(clients.iter_mut().map(|it| it.ask(tail)));
+    let refused = replies.iter().filter(|it| it.starts_with("-TRYAGAIN")).count();
+    assert_eq!(refused + replies.iter().filter(|it| *it == "+OK").count(), 80, "{replies:?}");
+    assert!((1..80).contains(&refused));
+
+    let client = &mut clients[0];
+    for key in 0..60 {
+        assert_eq!(client.ask(&set.replacen("$1\r\nk", &format!("$2\r\n{key:02}"), 1)), "+OK");
+        assert_eq!(client.ask(&format!("GET {key:02}")).len(), 1_000_000);
+    }
+    client.send(&Vec::from_iter((0..60).map(|key| format!("GET {key:02}"))).join("\r\n"));
+    (0..60).for_each(|_| assert_eq!(client.reply().len(), 1_000_000));
+}

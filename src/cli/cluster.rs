@@ -21,6 +21,7 @@ pub struct Args {
 enum Command {
     Init(super::found::Args),
     Plan(plan::Args),
+    Splits(super::data::splits::Args),
     /// Add a node: write its configuration file and run it in the foreground
     Join(join::Args),
     /// Replace a lost node: write the new node's configuration file and run it in the foreground
@@ -94,6 +95,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     match args.command {
         Command::Init(args) => super::found::run(args),
         Command::Plan(args) => plan::run(args),
+        Command::Splits(args) => super::data::splits::run(args),
         Command::Join(new) => join::run(new, None),
         Command::Replace { lost, new } => join::run(new, Some(lost)),
         Command::Recover(args) => super::recover::run(args),

@@ -133,10 +133,12 @@ fn table(all: &[Keyspace]) -> String {
 }
 
 fn guarantees_table(all: &[Guarantees]) -> String {
-    let mut table = TextTable::plain(&["guarantees", "copies of a write", "reads"], &[]);
+    let mut table =
+        TextTable::plain(&["guarantees", "copies of a write", "reads", "may go back"], &[]);
     for it in all {
         let name = it.keyspace.clone().unwrap_or_else(|| "(default)".to_string());
-        table.row(vec![name, it.copies.to_string(), it.reads.to_string()]);
+        let goes_back = if it.reads_last { "no" } else { "yes" }.to_string();
+        table.row(vec![name, it.copies.to_string(), it.reads.to_string(), goes_back]);
     }
     format!("\n{}", table.render(usize::MAX))
 }

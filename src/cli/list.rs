@@ -5,7 +5,9 @@ use super::{print, print_json};
 use quorate_config::Engines;
 use quorate_laboratory::target::Targets;
 use quorate_schema::{Field, fields, unknown};
-use quorate_strategies::{Compaction, Conflict, Detection, Family, Handoff, Partitioning, Repair};
+use quorate_strategies::{
+    Compaction, Conflict, Detection, Family, Handoff, Partitioning, Repair, Selection,
+};
 use quorate_workloads::Workload;
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -13,7 +15,8 @@ use std::process::ExitCode;
 /// List strategies, engines, stores and workloads: what each does, its source, its settings
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Only this family: partitioning, conflict, compaction, detection, engine, target or workloads
+    /// Only this family: partitioning, conflict, compaction, detection, handoff, repair, selection,
+    /// engine, target or workloads
     #[arg(value_name = "FAMILY")]
     family: Option<String>,
     /// Print one JSON document instead of text
@@ -63,6 +66,7 @@ fn sections() -> anyhow::Result<Vec<Section>> {
         section::<Detection>(),
         section::<Handoff>(),
         section::<Repair>(),
+        section::<Selection>(),
         section::<Engines>(),
         section::<Targets>(),
         workloads()?,

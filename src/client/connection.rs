@@ -118,7 +118,9 @@ fn size(request: &Request) -> usize {
         Operation::Restore(record) => record.bytes().len(),
         Operation::Set(change) => change.bytes(),
         Operation::Atomic(atomic) => atomic.bytes(),
-        Operation::Scan(scan) => scan.prefix.len() + scan.cursor.len(),
+        Operation::Scan(scan) => {
+            scan.prefix.len() + scan.cursor.len() + scan.start.len() + scan.end.len()
+        }
         _ => 0,
     };
     request.key.len() + value

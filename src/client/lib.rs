@@ -220,6 +220,7 @@ struct Shared {
     /// Set once all members are known to support scans.
     has_scans: tokio::sync::OnceCell<()>,
     has_partial_scans: tokio::sync::OnceCell<()>,
+    has_bounded_scans: tokio::sync::OnceCell<()>,
     has_atomics: tokio::sync::OnceCell<()>,
     /// Cancelled when the last clone is dropped: ends all tasks.
     stop: CancellationToken,
@@ -306,6 +307,7 @@ impl Client {
             refusals: Mutex::default(),
             has_scans: Default::default(),
             has_partial_scans: Default::default(),
+            has_bounded_scans: Default::default(),
             has_atomics: Default::default(),
             locality: Default::default(),
             options,

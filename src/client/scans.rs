@@ -3,14 +3,14 @@
 use super::calls::request;
 use super::{CallOptions, Client};
 use bytes::Bytes;
-use quorate_api::cluster::{InactiveFeature, PARTIAL_SCANS, SCANS};
+use quorate_api::cluster::{BOUNDED_SCANS, InactiveFeature, PARTIAL_SCANS, SCANS};
 use quorate_api::scan::{Page, Scan};
 use quorate_api::{Failure, Operation};
 use quorate_strategies::conflict::Record;
 
 impl Client {
-    /// Reads one page of keys in token order. Continue with [`Scan::at`] until a page has no
-    /// cursor.
+    /// Reads one page of keys in token order, which under `partitioning: ranges` is key order.
+    /// Continue with [`Scan::at`] until a page has no cursor.
     ///
     /// ```no_run
     /// # use quorate_client::{CallOptions, Client, Detail, Scan};
@@ -42,8 +42,13 @@ impl Client {
         options: &CallOptions,
     ) -> Result<Page, Failure> {
         self.require_scans().await?;
-        if scan.partial {
-            self.shared.has_partial_scans.get_or_try_init(|| self.require_partial_scans()).await?;
+        for (is_used, feature, known) in [
+            (scan.partial, PARTIAL_SCANS, &self.shared.has_partial_scans),
+            (scan.is_bounded(), BOUNDED_SCANS, &self.shared.has_bounded_scans),
+        ] {
+            if is_used {
+                known.get_or_try_init(|| self.require_of_coordinators(feature)).await?;
+            }
         }
         let request = request(start, Operation::Scan(Box::new(scan.clone())), options);
         Page::of_reply(self.call(request, options.route).await?)
@@ -69,13 +74,13 @@ impl Client {
         self.shared.has_scans.get_or_try_init(|| self.require_support(SCANS)).await.copied()
     }
 
-    /// Only the coordinator must understand a partial scan, so members that are down do not matter.
-    async fn require_partial_scans(&self) -> Result<(), Failure> {
+    /// Only the coordinator must understand this, so members that are down do not matter.
+    async fn require_of_coordinators(&self, feature: &str) -> Result<(), Failure> {
         let members = self.describe_all().await.nodes;
         let support = members.iter().filter_map(|(id, answer)| {
-            Some((*id, Some(answer.as_ref().ok()?.hello.features.contains(PARTIAL_SCANS))))
+            Some((*id, Some(answer.as_ref().ok()?.hello.features.contains(feature))))
         });
-        let inactive = InactiveFeature::new(PARTIAL_SCANS, support);
+        let inactive = InactiveFeature::new(feature, support);
         if inactive.old.is_empty() {
             return Ok(());
         }

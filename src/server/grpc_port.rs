@@ -226,7 +226,7 @@ impl GrpcPort {
                 None => {
                     let mut info = join::own_info(&self.node.config);
                     info.is_listening = self.node.shared.holds_requests();
-                    info.why_not_serving = self.node.shared.why_not_serving().map(String::from);
+                    info.why_not_serving = self.node.why_not_serving().map(String::from);
                     if tracing == Tracing::All {
                         info.slow_requests = self.node.slow_requests().await;
                     }

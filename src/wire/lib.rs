@@ -43,7 +43,7 @@ pub use bounded::{BATCH_REQUESTS, Bounded};
 pub use codec::{Codec, Input};
 pub use convert::{Malformed, decode_reply, decode_request, encode_reply, encode_request};
 pub use generated::*;
-pub use scans::{decode_scan, encode_page};
+pub use scans::{decode_bounded_scan, decode_scan, encode_page};
 pub use tables::{Ask, Told};
 pub use traces::TracedReply;
 

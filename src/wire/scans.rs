@@ -1,28 +1,40 @@
 //! Scans in frames and in protobuf.
 
 use crate::convert::{decode_level, encode_failure, encode_shown};
-use crate::{Answer, Codec, Input, Malformed, ScanEntry, ScanReply, ScanRequest};
+use crate::{
+    Answer, BoundedScanRequest, Codec, Input, Malformed, ScanEntry, ScanReply, ScanRequest,
+};
 use quorate_api::scan::{Detail, Entry, Page, Scan};
 use quorate_api::{Failure, Operation, Request};
 
 /// Set in the byte of the detail. Only nodes with the feature `partial_scans` know it.
 const PARTIAL: u8 = 0x80;
+/// The same for `bounded_scans`. The start and the end follow.
+const BOUNDED: u8 = 0x40;
 
 impl Codec for Scan {
     fn put(&self, out: &mut Vec<u8>) {
         self.prefix.put(out);
         self.cursor.put(out);
         self.limit.put(out);
-        out.push(self.detail as u8 | if self.partial { PARTIAL } else { 0 });
+        let bounded = if self.is_bounded() { BOUNDED } else { 0 };
+        out.push(self.detail as u8 | bounded | if self.partial { PARTIAL } else { 0 });
+        if self.is_bounded() {
+            self.start.put(out);
+            self.end.put(out);
+        }
     }
 
     fn take(input: &mut Input) -> Result<Self, Malformed> {
         let (prefix, cursor): (bytes::Bytes, bytes::Bytes) = Codec::take(input)?;
         let (limit, byte): (u32, u8) = Codec::take(input)?;
-        let detail =
-            Detail::from_number(byte & !PARTIAL).ok_or_else(|| input.unknown("Detail", byte))?;
+        let detail = Detail::from_number(byte & !(PARTIAL | BOUNDED))
+            .ok_or_else(|| input.unknown("Detail", byte))?;
         let mut scan = Scan::new(prefix, limit, detail).at(cursor);
         scan.partial = byte & PARTIAL != 0;
+        if byte & BOUNDED != 0 {
+            (scan.start, scan.end) = Codec::take(input)?;
+        }
         Ok(scan)
     }
 }
@@ -41,6 +53,15 @@ pub fn decode_scan(request: ScanRequest) -> Result<Request, Malformed> {
         timeout_ms: (timeout_ms != 0).then_some(timeout_ms),
         sloppy: None,
     })
+}
+
+/// Decodes the request for a page between two keys.
+pub fn decode_bounded_scan(request: BoundedScanRequest) -> Result<Request, Malformed> {
+    let mut decoded = decode_scan(request.scan.unwrap_or_default())?;
+    if let Operation::Scan(scan) = &mut decoded.operation {
+        (scan.start, scan.end) = (request.start, request.end);
+    }
+    Ok(decoded)
 }
 
 /// Encodes a page, or why there is none.

@@ -167,7 +167,7 @@ fn the_readme_example_runs() {
 
 #[test]
 fn one_node_grows_into_three() {
-    follow(&["docs/founding.md"]);
+    follow(&["docs/founding.md", "docs/ranges.md"]);
 }
 
 #[test]

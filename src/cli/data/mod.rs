@@ -12,6 +12,7 @@ pub(super) mod restore;
 pub(super) mod scan;
 mod schema;
 mod session;
+pub(super) mod splits;
 mod writer;
 
 pub(crate) use bump::{Bump, apply_bump, warn_of_fencing};

@@ -7,15 +7,22 @@ use crate::cli::{print, say};
 use bytes::Bytes;
 use quorate_api::scan::{Detail, Entry, Scan};
 use quorate_api::token;
+pub use quorate_strategies::partitioning::text_of_key as escaped;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-/// List the keys of a running cluster, in token order
+/// List the keys of a running cluster: in key order under `ranges`, otherwise in token order
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Only keys that begin with this
     #[arg(long)]
     prefix: Option<String>,
+    /// Only keys from this one on
+    #[arg(long, value_name = "KEY")]
+    start: Option<String>,
+    /// Only keys before this one
+    #[arg(long, value_name = "KEY")]
+    end: Option<String>,
     /// Also print the values, separated by tabs
     #[arg(long)]
     values: bool,
@@ -43,6 +50,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 fn list(session: &Arc<Session>, args: Args) -> anyhow::Result<()> {
     let detail = if args.values { Detail::Values } else { Detail::Keys };
     let scan = Scan::new(args.prefix.unwrap_or_default(), PAGE_KEYS, detail);
+    let scan = scan.between(args.start.unwrap_or_default(), args.end.unwrap_or_default());
     let first = (args.from.unwrap_or_default().into(), scan.at(args.cursor.unwrap_or_default()));
     let (json, mut cursor, mut is_first) = (args.transfer.access.json, None, true);
     let mut out = if json { b"{\"items\":[".to_vec() } else { Vec::new() };
@@ -73,20 +81,4 @@ fn line(entry: &Entry) -> String {
         line.push_str(&escaped(&value.payload.value));
     }
     line + "\n"
-}
-
-/// Text as it is, with escapes for backslashes, control characters and bytes that are not UTF-8.
-pub fn escaped(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len());
-    for chunk in bytes.utf8_chunks() {
-        for character in chunk.valid().chars() {
-            if character.is_control() || character == '\\' {
-                text.extend(character.to_string().as_bytes().escape_ascii().map(char::from));
-            } else {
-                text.push(character);
-            }
-        }
-        text.extend(chunk.invalid().escape_ascii().map(char::from));
-    }
-    text
 }

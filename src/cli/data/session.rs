@@ -8,7 +8,7 @@ use crate::cli::{FAILED, say, sentence};
 use bytes::Bytes;
 use quorate_api::scan::{Page, Scan};
 use quorate_api::{Failure, Level, Outcome};
-use quorate_client::{CallOptions, Client};
+use quorate_client::{CallOptions, Client, Options, Trace, Tracing};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -57,16 +57,22 @@ impl TransferArgs {
         let (level, timeout_ms) = (Some(self.level), self.access.timeout_ms);
         let options = CallOptions { level, timeout_ms, sloppy: Some(false), ..Default::default() };
         let patience = Duration::from_secs(self.retry_s.into());
-        let result = self.access.with_client(async move |client| {
-            let (client, runtime) = (client.clone(), Handle::current());
-            let session = Arc::new(Session { client, runtime, options, patience });
-            tokio::task::spawn_blocking(move || work(&session)).await
-        })??;
+        let run = async move |client: &Client| {
+            let runtime = Handle::current();
+            let session = Arc::new(Session { client: client.clone(), runtime, options, patience });
+            (tokio::task::spawn_blocking(move || work(&session)).await, client.take_traces())
+        };
+        let (result, traces) =
+            self.access.with_tracing(Options::default(), Tracing::Failures, run)?;
+        let result = result?;
         let Err(error) = result else { return result };
-        if matches!(error.downcast_ref::<Failure>(), None | Some(Failure::Invalid(_))) {
-            return Err(error);
-        }
-        say(format!("quorate: {}", sentence(&error)));
+        let failure = match error.downcast_ref::<Failure>() {
+            None | Some(Failure::Invalid(_)) => return Err(error),
+            Some(failure) => failure,
+        };
+        let silence = traces.last().filter(|_| failure.lacks_answers()).and_then(Trace::silence);
+        let silence = silence.map(|it| format!("; {it}")).unwrap_or_default();
+        say(format!("quorate: {}{silence}", sentence(&error)));
         Ok(ExitCode::from(FAILED))
     }
 }

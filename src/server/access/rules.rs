@@ -63,6 +63,7 @@ pub(super) const ROUTES: &[(&str, &str, Rule)] = &[
     ("RPC", "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule::User),
     ("RPC", "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", Rule::User),
     ("RPC", "/quorate.v1.Scans/Scan", Rule::Keys),
+    ("RPC", "/quorate.v1.BoundedScans/Scan", Rule::Keys),
     ("RPC", "/quorate.v1.Keyspaces/ListKeyspaces", Rule::User),
     ("RPC", "/quorate.v1.Keyspaces/CreateKeyspace", Rule::Admin),
     ("RPC", "/quorate.v1.KeyspaceChanges/AlterKeyspace", Rule::Admin),

@@ -116,9 +116,11 @@ paths:
   /v1/kv:
     get:
       operationId: scan
-      summary: List keys in token order
+      summary: List keys in token order, which is key order under `ranges`
       parameters:
         - {name: prefix, in: query, description: Only keys with this prefix., schema: {type: string}}
+        - {name: start, in: query, description: Only keys from this one on., schema: {type: string}}
+        - {name: end, in: query, description: Only keys before this one., schema: {type: string}}
         - {name: from, in: query, description: Start at this key's token., schema: {type: string}}
         - {name: cursor, in: query, description: From the previous page., schema: {type: string}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
@@ -379,6 +381,7 @@ paths:
                   hot_keys: &hot_keys {type: array, items: {$ref: "#/components/schemas/HotKey"}}
                   slow_requests: {type: array, items: {$ref: "#/components/schemas/Trace"}}
                   unreachable: *ids
+                  warnings: {type: array, items: {type: string}}
         4XX: *rejected
         5XX: *failed
 

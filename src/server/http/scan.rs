@@ -21,11 +21,13 @@ pub async fn page(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let query = Parameters::of(&uri, &["prefix", "from", "limit", "cursor", "detail", "r"])?;
+    let allowed = ["prefix", "start", "end", "from", "limit", "cursor", "detail", "r"];
+    let query = Parameters::of(&uri, &allowed)?;
     let limit = query.parse("limit", &format!("1 to {LIMIT_MAX}"), |text| text.parse().ok())?;
     let cursor = query.parse("cursor", "that of an earlier page", |it| token::decode(it).ok())?;
     let detail = query.parse("detail", "keys, values or records", Detail::named)?;
-    let mut scan = Scan::default().at(cursor.unwrap_or_default());
+    let scan = Scan::default().between(query.bytes("start"), query.bytes("end"));
+    let mut scan = scan.at(cursor.unwrap_or_default());
     scan.prefix = query.bytes("prefix");
     (scan.limit, scan.detail) = (limit.unwrap_or(scan.limit), detail.unwrap_or(scan.detail));
     let (scan, level) = (Operation::Scan(Box::new(scan)), level(&headers, query.text("r"))?);

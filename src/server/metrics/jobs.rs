@@ -27,4 +27,6 @@ pub(super) fn register(registry: &mut Registry, report: &Report) {
     registry.register("background_progress", about, by("task", ConstGauge::new, done));
     let about = "Estimated size of the tombstones and expired values that wait for the next pass";
     gauges(registry, [("tombstones_due_bytes", about, report.due_bytes as f64)]);
+    let about = "Records that this replica has read for the scans of clients";
+    super::counters(registry, [("scan_records", about, report.scanned_records)]);
 }

@@ -82,7 +82,8 @@ impl Clients {
         }
     }
 
-    /// A connection had `before` bytes. Closes the largest ones if all exceed the budget.
+    /// A connection had `before` bytes. If all exceed the budget, refuses the largest requests that
+    /// are still arriving, and then closes the largest connections.
     fn changed(&mut self, place: usize, before: usize) {
         self.mark_dirty(place);
         self.grown += self.open[place].bytes().saturating_sub(before);
@@ -99,6 +100,12 @@ impl Clients {
             self.share = Some(self.memory.hold(Room::Redis, sizes().map(|it| it.0).sum()));
             let largest = self.memory.is_exceeded(Room::Redis).then(|| sizes().max());
             let Some((bytes @ 1.., place)) = largest.flatten() else { return };
+            let incomplete = self.open.iter().map(|(place, it)| (it.incomplete_bytes(), place));
+            if let Some((1.., place)) = incomplete.max()
+                && self.open[place].abandon_request()
+            {
+                continue;
+            }
             tracing::warn!(bytes, "Redis clients hold too much memory; closed the largest");
             self.remove(place);
         }

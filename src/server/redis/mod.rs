@@ -22,6 +22,7 @@ mod clients;
 mod commands;
 mod connection;
 mod context;
+pub mod cursors;
 mod dispatch;
 mod error;
 mod glob;

@@ -8,7 +8,7 @@ use crate::budget::{Class, Permit};
 use crate::connection::Activity;
 use crate::handle::NodeHandle;
 use bytes::Bytes;
-use quorate_api::{Level, Request};
+use quorate_api::{Failure, Level, Request};
 use quorate_security::Stream;
 use std::sync::Arc;
 use tokio::sync::oneshot;
@@ -149,6 +149,10 @@ impl Session {
 
     pub fn too_large(&self, Excess { limit, found, allowed }: Excess) -> Error {
         Error::new(match limit {
+            Limit::Memory => {
+                let what = "too many large requests are in transit (`limits.buffer_mib`)".into();
+                return Failure::Overloaded { what }.into();
+            }
             Limit::Arguments => {
                 format!("the request has {found} arguments; allowed: at most {allowed}")
             }

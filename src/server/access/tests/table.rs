@@ -78,6 +78,8 @@ const RPCS: &[(&str, &[u8], Need)] = &[
     ("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", b"", AnyUser),
     ("/quorate.v1.Scans/Scan", b"\x0a\x04app-", Read),
     ("/quorate.v1.Scans/Scan", b"", Admin),
+    ("/quorate.v1.BoundedScans/Scan", b"\x0a\x06\x0a\x04app-", Read),
+    ("/quorate.v1.BoundedScans/Scan", b"\x12\x04app-", Admin),
     ("/quorate.v1.Keyspaces/ListKeyspaces", b"", AnyUser),
     ("/quorate.v1.Keyspaces/CreateKeyspace", b"", Admin),
     ("/quorate.v1.KeyspaceChanges/AlterKeyspace", b"", Admin),

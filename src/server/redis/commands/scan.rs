@@ -1,12 +1,10 @@
 //! Commands on all keys. Each needs its role for the literal prefix of its pattern.
-//!
-//! A `SCAN` cursor is the upper bits of the token at which the scan continues. So it needs no
-//! state, and is valid on every connection and node.
 
 use super::keys::{count, type_name};
 use crate::budget::Share;
 use crate::redis::arguments::{integer, keyword};
 use crate::redis::context::{Context, Continuation, call};
+use crate::redis::cursors::of_token;
 use crate::redis::error::Error;
 use crate::redis::glob::Glob;
 use crate::redis::job::{Next, Step, each, reply};
@@ -15,10 +13,7 @@ use bytes::Bytes;
 use quorate_api::scan::{Detail, Page, Scan};
 use quorate_api::{Failure, Operation, Reply};
 use quorate_protocol::cursor;
-use quorate_strategies::Token;
 
-/// Leaves 53 bits, since some clients keep a cursor in a double.
-const CURSOR_SHIFT: u32 = 11;
 const PAGE_KEYS: u32 = 2_000;
 /// The bounds of one reply.
 const MOST_KEYS: usize = 100_000;
@@ -37,33 +32,44 @@ fn all_keys(from: Bytes) -> Scan {
 struct Search {
     glob: Glob,
     type_name: Option<String>,
-    page_keys: u32,
-    /// The cursor of a `SCAN`, which replies once it has advanced. None: `KEYS`.
+    /// Without its prefix and its cursor.
+    scan: Scan,
+    /// The token bits at which a `SCAN` began. It replies once it has advanced. None: `KEYS`.
     start: Option<u64>,
+    pages: u32,
     found: Vec<Bytes>,
     bytes: usize,
     share: Option<Share>,
 }
 
 impl Search {
-    fn new(pattern: &[u8], page_keys: u32, start: Option<u64>) -> Result<Search, Error> {
-        let (type_name, found, bytes, share) = Default::default();
-        Ok(Search { glob: Glob::new(pattern)?, type_name, page_keys, start, found, bytes, share })
+    fn new(pattern: &[u8], scan: Scan, start: Option<u64>) -> Result<Search, Error> {
+        let (type_name, pages, found, bytes, share) = Default::default();
+        Ok(Search { glob: Glob::new(pattern)?, type_name, scan, start, pages, found, bytes, share })
     }
 
     fn run(mut self, cx: &Context, from: Bytes) -> Next {
-        let longest = cx.session.handle.config.cluster.limits.longest_key();
-        let prefix = Bytes::from_iter(self.glob.prefix().take(longest));
-        page(cx, Scan::new(prefix, self.page_keys, Detail::Keys).at(from), move |cx, page| {
+        let (longest, mut scan) =
+            (cx.session.handle.config.cluster.limits.longest_key(), self.scan.at(from));
+        scan.prefix = Bytes::from_iter(self.glob.prefix().take(longest));
+        page(cx, scan, move |cx, page| {
             self.collect(cx, &page)?;
             let Some(from) = page.cursor else { return self.finish(0) };
-            let next = cursor::token(&from).0 >> CURSOR_SHIFT;
-            if self.start.is_none_or(|start| next <= start) {
-                return self.run(cx, from);
+            let next = of_token(cursor::token(&from));
+            match self.start {
+                Some(start) if next > start => {
+                    // The next call returns the others.
+                    self.found.retain(|key| of_token(cx.node.token_of(key)) < next);
+                    self.finish(next)
+                }
+                Some(_) if self.pages > 0 => {
+                    self.finish(cx.session.handle.redis_cursors.lock().keep(&from))
+                }
+                _ => {
+                    (self.pages, self.scan.limit) = (self.pages + 1, PAGE_KEYS);
+                    self.run(cx, from)
+                }
             }
-            // The next call returns the others.
-            self.found.retain(|key| cx.node.token_of(key).0 >> CURSOR_SHIFT < next);
-            self.finish(next)
         })
     }
 
@@ -93,26 +99,28 @@ impl Search {
 }
 
 pub fn scan(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let start = keyword(&arguments[0]).parse::<u64>().ok();
-    let start = start.filter(|it| it.leading_zeros() >= CURSOR_SHIFT);
-    let start = start.ok_or_else(|| Error::new("invalid cursor"))?;
+    let number = keyword(&arguments[0]).parse().map_err(|_| Error::new("invalid cursor"))?;
+    let from = cx.session.handle.redis_cursors.lock().position(number)?;
     let (mut pattern, mut wanted, mut type_name) = (&b"*"[..], 10, None);
+    let mut scan = all_keys(Bytes::new());
     for option in arguments[1..].chunks(2) {
         match (keyword(&option[0]).as_str(), option.get(1)) {
             ("match", Some(value)) => pattern = value,
             ("count", Some(value)) if integer(value)? > 0 => wanted = integer(value)?,
             ("type", Some(value)) => type_name = Some(keyword(value)),
+            ("start", Some(key)) => scan.start = Bytes::copy_from_slice(key),
+            ("end", Some(key)) => scan.end = Bytes::copy_from_slice(key),
             _ => return Err(Error::syntax()),
         }
     }
     // The last key of a page only provides the cursor.
-    let page_keys = wanted.min(PAGE_KEYS.into()) as u32 + 1;
-    let search = Search { type_name, ..Search::new(pattern, page_keys, Some(start))? };
-    search.run(cx, cursor::before(Token(start << CURSOR_SHIFT)))
+    scan.limit = wanted.min(PAGE_KEYS.into()) as u32 + 1;
+    let start = Some(of_token(cursor::token(&from)));
+    Search { type_name, ..Search::new(pattern, scan, start)? }.run(cx, from)
 }
 
 pub fn keys(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    Search::new(&arguments[0], PAGE_KEYS, None)?.run(cx, Bytes::new())
+    Search::new(&arguments[0], all_keys(Bytes::new()), None)?.run(cx, Bytes::new())
 }
 
 pub fn dbsize(cx: &mut Context, _: &[Bytes]) -> Next {

@@ -1,0 +1,127 @@
+//! `quorate cluster splits`.
+
+use super::lines;
+use crate::cli::{print, say};
+use anyhow::{Context, ensure};
+use quorate_strategies::partitioning::{RANGES_MAX, key_of_text, splits_of};
+use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
+use std::io::{BufRead, BufReader, Read};
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+/// Derive the splits of `partitioning: ranges` from sample keys; this needs no cluster
+///
+/// Prints the setting for `cluster.strategies` in the files of a new cluster. Each range gets the
+/// same number of the sample's keys.
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// One key per line, as `quorate scan` prints them, or the JSON Lines of an export; `-` is
+    /// standard input
+    #[arg(default_value = "-")]
+    file: PathBuf,
+    /// The number of ranges. Allow at least ten for each node that the cluster will ever have
+    #[arg(long, default_value_t = 256)]
+    #[arg(value_parser = clap::value_parser!(u32).range(2..=i64::from(RANGES_MAX)))]
+    ranges: u32,
+}
+
+/// Of more keys, those with the least hashes are kept. So the order of the input does not matter.
+const SAMPLE_KEYS: usize = 250_000;
+/// The rest of a key cannot be part of a split.
+const KEY_BYTES: usize = 257;
+const LINE_BYTES: u64 = 256 << 20;
+
+pub fn run(Args { file, ranges }: Args) -> anyhow::Result<ExitCode> {
+    let input: Box<dyn Read> = if file.as_os_str() == "-" {
+        Box::new(std::io::stdin())
+    } else {
+        let opened = std::fs::File::open(&file);
+        Box::new(opened.with_context(|| format!("cannot read {}", file.display()))?)
+    };
+    let mut decoder = encoding_rs_io::DecodeReaderBytesBuilder::new();
+    let keys = sample(BufReader::new(decoder.utf8_passthru(true).strip_bom(true).build(input)))?;
+    let (count, splits) = (keys.len(), splits_of(keys, ranges));
+    ensure!(count >= 2, "found {count} different keys; allowed: at least 2, one per line");
+    let made = splits.len() + 1;
+    if made < ranges as usize {
+        say(format!(
+            "warning: {made} ranges instead of {ranges}: the keys are too few or too long"
+        ));
+    }
+    let line = |split: &String| format!("      - {}\n", quoted(split));
+    let list = String::from_iter(splits.iter().map(line));
+    print(format!("partitioning:\n  ranges:\n    splits:\n{list}"))?;
+    say(format!("{made} ranges from a sample of {count} keys"));
+    Ok(ExitCode::SUCCESS)
+}
+
+/// A split has no control characters, so YAML takes the rest as it is.
+fn quoted(split: &str) -> String {
+    format!("'{}'", split.replace('\'', "''"))
+}
+
+fn sample(mut input: impl BufRead) -> anyhow::Result<Vec<Vec<u8>>> {
+    let (mut kept, mut text, mut is_export) = (BTreeMap::new(), Vec::new(), None);
+    for number in 1u64.. {
+        text.clear();
+        let length = Read::take(&mut input, LINE_BYTES).read_until(b'\n', &mut text);
+        if length.with_context(|| format!("line {number}"))? == 0 {
+            break;
+        } else if text.trim_ascii().is_empty() {
+            continue;
+        }
+        // A key may begin with a `{tag}`, but hardly with a quoted one.
+        let opened = text.trim_ascii_start().strip_prefix(b"{");
+        let is_json = opened.is_some_and(|rest| rest.trim_ascii_start().starts_with(b"\""));
+        let key = match *is_export.get_or_insert(is_json) {
+            true => lines::parse(&text).map(|line| line.key.to_vec()),
+            false => listed_key(&text),
+        };
+        let mut key = key.with_context(|| format!("line {number}"))?;
+        let hash: [u8; 32] = Sha256::digest(&key).into();
+        key.truncate(KEY_BYTES);
+        kept.insert(hash, key);
+        if kept.len() > SAMPLE_KEYS {
+            kept.pop_last();
+        }
+    }
+    Ok(kept.into_values().collect())
+}
+
+/// A tab begins the values.
+fn listed_key(line: &[u8]) -> anyhow::Result<Vec<u8>> {
+    let key = line.split(|byte| b"\t\r\n".contains(byte)).next().unwrap_or_default();
+    let allowed = r"allowed: UTF-8, with `\xNN` for any other byte and `\\` for a backslash";
+    let key = str::from_utf8(key).ok().and_then(key_of_text).with_context(|| {
+        format!("found `{}`; {allowed}", key[..key.len().min(KEY_BYTES)].escape_ascii())
+    })?;
+    ensure!(!key.is_empty(), "found a tab at the start; allowed: a key before it");
+    Ok(key)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    fn keys(text: &str) -> anyhow::Result<Vec<String>> {
+        let mut all = sample(text.as_bytes())?;
+        all.sort();
+        Ok(all.iter().map(|key| key.escape_ascii().to_string()).collect())
+    }
+
+    #[test]
+    fn listings_and_exports_give_the_same_keys() {
+        let listed = keys("{t}b\tvalue\r\n\na\\xff\r\n{t}b").unwrap();
+        let exported = "{\"key\":\"{t}b\",\"value\":1}\n{\"key_base64\":\"Yf8=\",\"value\":1}\n";
+        assert_eq!(listed, ["a\\xff", "{t}b"]);
+        assert_eq!(keys(exported).unwrap(), listed);
+    }
+
+    #[test]
+    fn a_bad_line_is_named() {
+        let error = format!("{:#}", keys("a\n\nC:\\users\n").unwrap_err());
+        assert!(error.starts_with("line 3: found `C:"), "{error}");
+    }
+}
