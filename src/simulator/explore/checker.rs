@@ -51,6 +51,7 @@ use history::{History, LowerBound, State};
 use incarnations::Incarnations;
 use levels::Claim;
 use linearizability::Histories;
+use quorate_api::guarantees::ReadRepair;
 use quorate_api::{Failure, Level, Operation, Outcome, Reply};
 use quorate_protocol::{ClientTag, InFlight};
 use quorate_strategies::NodeId;
@@ -495,16 +496,18 @@ impl Checker {
         let values: Vec<usize> = origins.collect();
         history.show(&answer.context, values.iter().copied());
         let values = if order == VersionOrder::Siblings { values } else { Vec::new() };
+        // Without a blocking repair, a later read need not find what this one has returned.
+        let read_repair = world.files.extras.replication.read_repair;
         history.lower_bounds.push(LowerBound {
             tag: sent.tag,
             token: answer.context.clone(),
-            copies: replicas,
+            copies: if read_repair.blocks() { replicas } else { 0 },
             since_us: sent.at_us,
             sequence: self.sequence,
             values,
             write: None,
         });
-        if is_settled && self.must_succeed(world, sent) {
+        if is_settled && self.must_succeed(world, sent) && read_repair != ReadRepair::None {
             self.read_at_all.insert(sent.request.key.clone());
         }
         Ok(())

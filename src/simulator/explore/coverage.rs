@@ -60,6 +60,10 @@ features! {
     Budget "a small background budget",
     Placing "a placement computed ahead",
     Refinement "a deeper Merkle tree",
+    Ranges "key ranges",
+    BoundedScan "a scan between two keys",
+    Selection "another replica selection",
+    WeakRepair "read repair that does not block",
 }
 
 /// What some scenarios have covered.

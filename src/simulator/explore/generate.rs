@@ -7,6 +7,7 @@
 mod atomics;
 mod bad_days;
 mod centers;
+mod choices;
 mod cluster;
 mod faults;
 mod keyspaces;
@@ -79,6 +80,7 @@ pub fn generate(seed: u64, shape: &ScenarioOptions) -> Result<Plan, InvalidSetti
     }
     generator.add_backups();
     generator.add_bad_days(&mut setup, &keyspaces, config.members);
+    generator.add_choices(&mut setup);
     Ok(Plan { setup, body: generator.body })
 }
 

@@ -179,7 +179,12 @@ impl ClientRequest {
             Operation::Restore(_) if self.operation == super::rollback() => key.to_string(),
             Operation::Restore(record) => format!("{key} {}", Quoted(record.bytes())),
             Operation::Scan(scan) => {
-                let given = [("prefix", &scan.prefix), ("from", &self.key)];
+                let given = [
+                    ("prefix", &scan.prefix),
+                    ("start", &scan.start),
+                    ("end", &scan.end),
+                    ("from", &self.key),
+                ];
                 let given = given.into_iter().filter(|(_, bytes)| !bytes.is_empty());
                 let given: String =
                     given.map(|(name, it)| format!("{name}={} ", Quoted(it))).collect();

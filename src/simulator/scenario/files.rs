@@ -14,8 +14,10 @@ use quorate_strategies::NodeId;
 pub(super) const FOUND: &str = "auto or never";
 pub(super) const RATE: &str = "1 to 100000000";
 pub(super) const SCRUB: &str = "the interval of the periodic scrub: whole seconds, such as 5s";
+pub(super) const READ_REPAIR: &str = "blocking, background or none";
 /// The names that [`Setup::files`] reads, beside the numbered ones.
-pub(super) const NAMES: [&str; 4] = ["found", "placing", "background_kib_per_s", "scrub"];
+pub(super) const NAMES: [&str; 6] =
+    ["found", "placing", "background_kib_per_s", "scrub", "selection", "read_repair"];
 const EDIT: &str = "allowed: a node, a time, and one of `r=LEVEL`, `w=LEVEL`, `sync=interval`, \
                     `sync=never` or `keyspace PREFIX …`, as in \"n1 3s w=all\"";
 
@@ -72,6 +74,14 @@ impl Setup {
                     let seconds = seconds.and_then(|us| u32::try_from(us / 1_000_000).ok());
                     files.extras.timing.scrub_interval_s =
                         seconds.ok_or_else(|| bad(format!("allowed: {SCRUB}")))?;
+                }
+                ("selection", _) => {
+                    files.extras.strategies.selection = self.choice(name, value).map_err(bad)?;
+                }
+                ("read_repair", _) => {
+                    let mode = serde_json::from_value(value.as_str().into());
+                    files.extras.replication.read_repair =
+                        mode.map_err(|_| bad(format!("allowed: {READ_REPAIR}")))?;
                 }
                 _ if name.starts_with("edit.") => {
                     files.edits.push(edit(value, config).map_err(bad)?)

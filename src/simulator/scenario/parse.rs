@@ -338,11 +338,15 @@ impl Parser<'_> {
     fn scan(&mut self) -> Result<ClientRequest, SyntaxError> {
         let mut request = ClientRequest::new(self.node()?, "", Operation::Get);
         let mut scan = Scan::default();
-        let options =
-            ["prefix", "from", "limit", "detail", "partial", "level", "timeout", "retries"];
+        let options = [
+            "prefix", "start", "end", "from", "limit", "detail", "partial", "level", "timeout",
+            "retries",
+        ];
         while let Some((name, token)) = self.pair(&options)? {
             match name.as_str() {
                 "prefix" => scan.prefix = token.value.into(),
+                "start" => scan.start = token.value.into(),
+                "end" => scan.end = token.value.into(),
                 "from" => request.key = token.value.into(),
                 "limit" => {
                     let limit = token.text().parse().ok().filter(|it| (1..=LIMIT_MAX).contains(it));

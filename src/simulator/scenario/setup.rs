@@ -46,6 +46,8 @@ pub const NAMES: &[(&str, &str)] = &[
     ("conflict", "a strategy of `quorate list`"),
     ("detection", "a strategy of `quorate list`"),
     ("repair", "a strategy of `quorate list`; without it `none`"),
+    ("selection", "a strategy of `quorate list`"),
+    ("read_repair", files::READ_REPAIR),
     ("heartbeat", DURATION),
     ("gossip", DURATION),
     ("heartbeat_peers", "2 to 1000"),
@@ -76,7 +78,8 @@ pub const NAMES: &[(&str, &str)] = &[
 ];
 
 /// The families of strategies that a pair can choose from.
-const FAMILIES: [&str; 5] = ["partitioning", "conflict", "detection", "handoff", "repair"];
+const FAMILIES: [&str; 6] =
+    ["partitioning", "conflict", "detection", "handoff", "repair", "selection"];
 
 impl Setup {
     /// The value of a name, if it is given.
@@ -151,7 +154,7 @@ impl Setup {
     }
 
     /// A strategy with its settings. These are the pairs that begin with the name of the family.
-    fn choice<F: Family>(&self, family: &str, name: &str) -> Result<Choice<F>, String> {
+    pub(super) fn choice<F: Family>(&self, family: &str, name: &str) -> Result<Choice<F>, String> {
         let mut settings = Map::new();
         for (pair, value) in &self.0 {
             if let Some(setting) = pair.strip_prefix(family).and_then(|it| it.strip_prefix('.')) {

@@ -35,4 +35,4 @@ get n4 a
   3490.750 ms  n4 hears n1 n2
   3490.950 ms  n1 hears n4, n2 hears n4
   7091.300 ms  n4 has read its data from the other owners
- 13245.950 ms  n4 get a: red (quorum, 2 of 3) after 55.400 ms
+ 13191.500 ms  n4 get a: red (quorum, 2 of 3) after 0.950 ms

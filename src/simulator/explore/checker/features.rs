@@ -35,7 +35,12 @@ impl Checker {
     pub(super) fn note_success(&mut self, world: &World, sent: &SentRequest) {
         let (key, operation) = (&sent.request.key, &sent.request.operation);
         if let Operation::Scan(scan) = operation {
-            return self.note([(Scan, true), (Backup, scan.detail == Detail::Records)]);
+            let is_backup = scan.detail == Detail::Records;
+            return self.note([
+                (Scan, true),
+                (Backup, is_backup),
+                (BoundedScan, scan.is_bounded()),
+            ]);
         }
         let is_paxos = self.is_linearizable(sent);
         let (is_set, order) = (self.is_set(key), (!is_paxos).then(|| self.order(key)));
@@ -92,6 +97,9 @@ impl Checker {
             (Budget, world.files.extras.limits.background_kib_per_s.is_some()),
             (Placing, world.files.placing.is_some() && world.moved_us > 0),
             (Refinement, world.ids().filter_map(|id| world.node(id)).any(is_refined)),
+            (Ranges, cluster.strategies.partitioning.build().is_ordered()),
+            (Selection, world.files.extras.strategies != Default::default()),
+            (WeakRepair, !world.files.extras.replication.read_repair.blocks()),
             (Import, self.keys.len() >= IMPORTED_KEYS),
         ]);
     }

@@ -58,9 +58,16 @@ impl Checker {
             .chain(&self.keyspaces.forked)
             .chain(&self.keyspaces.revived)
             .chain(purged.filter(|key| self.keyspaces.overlaps_purge(sent, key)));
+        let is_ordered = self.config.cluster.strategies.partitioning.build().is_ordered();
+        let from = if is_ordered && scan.cursor.is_empty() { &sent.request.key[..] } else { &[] };
+        if is_ordered && !page.entries.is_sorted_by_key(|it| &it.key) {
+            return Err(wrong("keys that are not in their order"));
+        }
         let covered: BTreeMap<Bytes, Bytes> = known
             .map(|key| (world.storage_key(key), key.clone()))
-            .filter(|(place, key)| after < *place && *place <= end && key.starts_with(&scan.prefix))
+            .filter(|(place, key)| {
+                after < *place && *place <= end && scan.covers(key) && **key >= *from
+            })
             .collect();
         let mut entries = page.entries.iter().take(scan.limit as usize).peekable();
         let mut matched = 0;
