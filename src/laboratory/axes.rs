@@ -2,7 +2,7 @@
 
 use super::error::SpecError;
 use super::extras::Experiment;
-use super::parse::{Source, path_of, unknown};
+use super::parse::{Source, path_of, set, unknown};
 use super::spec::Spec;
 use quorate_config::ClusterExtras;
 use quorate_report::trial::{BACKEND_LABEL, TARGET_LABEL};
@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// Axes with a word of their own; every other axis is a path inside `cluster`, `network` or `disk`.
-const AXES: [&str; 26] = [
+const AXES: [&str; 27] = [
     BACKEND_LABEL,
     "binary",
     TARGET_LABEL,
@@ -44,6 +44,7 @@ const AXES: [&str; 26] = [
     "network",
     "disk",
     "faults",
+    "cluster",
 ];
 
 const NAMED_FAULTS: &str =
@@ -77,11 +78,19 @@ impl Matrix {
         all
     }
 
-    /// Each axis with the field that it replaces, and its values. `load` replaces those it names.
+    /// Each axis with the field that it replaces, and its values. `load` and `cluster` replace
+    /// those that they name.
     fn replaced_fields(&self) -> Vec<(&str, String, Vec<&Value>)> {
         let mut all = Vec::new();
         for (axis, values) in &self.0 {
-            if axis != "load" {
+            if axis == "cluster" {
+                let mut fields = BTreeMap::<String, Vec<&Value>>::new();
+                for (path, value) in values.iter().filter_map(cluster_settings).flatten() {
+                    fields.entry(path.join(".")).or_default().push(value);
+                }
+                all.extend(fields.into_iter().map(|(path, all)| (axis.as_str(), path, all)));
+                continue;
+            } else if axis != "load" {
                 all.push((axis.as_str(), path(axis), values.iter().collect()));
                 continue;
             }
@@ -220,6 +229,29 @@ pub fn set_faults(source: &Source, spec: &mut Value, named: &Value) -> Result<()
     Err(source.error("matrix.faults", message))
 }
 
+/// The paths and values of the settings in `name: {fields of cluster}`. None: it is no such map.
+fn cluster_settings(named: &Value) -> Option<Vec<(Vec<&str>, &Value)>> {
+    let mut all = Vec::new();
+    for (block, value) in strategy(named)?.1 {
+        let has_fields = ["replication", "strategies", "timing", "limits"].contains(&&block[..]);
+        match value.as_object().filter(|_| has_fields) {
+            Some(it) => all.extend(it.iter().map(|it| (vec!["cluster", block, it.0], it.1))),
+            None => all.push((vec!["cluster", block], value)),
+        }
+    }
+    Some(all)
+}
+
+/// Changes the settings that a named configuration has, and keeps the others of the file.
+pub fn set_cluster(source: &Source, spec: &mut Value, named: &Value) -> Result<(), SpecError> {
+    let settings = cluster_settings(named).ok_or_else(|| {
+        let allowed = "settings that have a name, such as `[usual: {}, big: {nodes: 9}]`";
+        source.error("matrix.cluster", format!("found {named}; allowed: {allowed}"))
+    })?;
+    settings.into_iter().for_each(|(path, value)| set(spec, &path, value.clone()));
+    Ok(())
+}
+
 /// Refuses a matrix whose trials would not be what the file says: an axis replaces its whole field,
 /// with all that the file or an earlier axis has put there. `base` is the rest of the experiment.
 pub fn check_nothing_is_lost(
@@ -325,7 +357,7 @@ pub fn coordinates(axis: &str, value: &Value, values: &[Value]) -> BTreeMap<Stri
             .filter(|(name, _)| !every_cell_has(name))
             .map(|(name, value)| (name.clone(), short(value)))
             .collect(),
-        ("backend" | "binary" | "faults", Value::Object(named)) => {
+        ("backend" | "binary" | "faults" | "cluster", Value::Object(named)) => {
             named.keys().map(|name| (axis.to_string(), name.clone())).collect()
         }
         _ => {

@@ -47,6 +47,7 @@ mod operations;
 mod pace;
 pub mod parse;
 pub mod spec;
+mod splits;
 mod stage;
 mod validate;
 mod workload;

@@ -401,6 +401,7 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
         // It sets no field: the trial has it as a coordinate.
         operations::AXIS => {}
         "faults" => set_faults(source, spec, &new)?,
+        "cluster" => crate::axes::set_cluster(source, spec, &new)?,
         "load" => {
             let Value::Object(fields) = new else {
                 let message =
@@ -509,6 +510,7 @@ fn resolve(
         longest_interval_s: 0.0,
     };
     operations::apply(source, &mut planned)?;
+    crate::splits::derive(&mut planned);
     name_levels(&mut planned, copies.is_none());
     all.insert(&planned, extras);
     Ok(planned)

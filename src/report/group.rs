@@ -222,7 +222,7 @@ pub(super) fn labelled(label: &str, value: &str) -> String {
     let is_bare = value.parse::<f64>().is_ok() || value.parse::<bool>().is_ok();
     let words = ["none", "all", "needed", "always", "never", "interval"];
     let is_bare = is_bare || words.contains(&value) || value.starts_with('[');
-    let is_bare = is_bare || name == "faults" && !value.contains(' ');
+    let is_bare = is_bare || ["faults", "cluster"].contains(&name) && !value.contains(' ');
     if (name, value) == ("linearizable", "[]") {
         return "plain keys".to_string();
     }

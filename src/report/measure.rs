@@ -192,8 +192,9 @@ quantities! {
         "replicas that joins and leaves assign to another node, as a share of all replicas; \
          computed from the placement";
     BALANCE: "balance", "mean/max",
-        "mean share of the token space that a node stores, counting all replicas, divided by the \
-         largest share; 1 is even; computed from the placement before any join or leave";
+        "mean share of the token space, or under `ranges` of the loaded records, that a node \
+         stores, counting all replicas, divided by the largest share; 1 is even; computed from the \
+         placement before any join or leave";
     OPERATIONS_LEFT: "operations_left", "operations",
         "operations of a count or a trace that had not been sent when `phases.measure_s` was over";
     RECORDS_PER_SCAN: "records_per_scan", "records",

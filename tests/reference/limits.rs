@@ -29,7 +29,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("src/server/storage/watchdog.rs", "HANGS_US", "Disk wait before a node reports not ready"),
     ("src/server/lib.rs", "DRAIN", "Time to finish requests at shutdown"),
     ("src/protocol/coordinator/mod.rs", "REBUILDS", "Corrupt records rebuilt concurrently"),
-    ("src/protocol/coordinator/anti_entropy.rs", "MOST_RECORDS", "Keys compared per token"),
+    ("strategies/partitioning/splits.rs", "RANGES_MAX", "Key ranges"),
     ("src/client/connection.rs", "QUEUE_BYTES", "Rust client: send queue per connection"),
     ("src/client/retry.rs", "MAX_ATTEMPTS", "Rust client: attempts per request"),
     ("src/laboratory/spec.rs", "MOST_RECORDS", "Experiments: preloaded records"),

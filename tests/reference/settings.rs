@@ -5,7 +5,7 @@ use quorate_config::{Engines, NodeSetup};
 use quorate_laboratory::extras::Experiment;
 use quorate_schema::{Field, fields, of};
 use quorate_strategies::{
-    Compaction, Conflict, Detection, Entry, Family, Handoff, Partitioning, Repair,
+    Compaction, Conflict, Detection, Entry, Family, Handoff, Partitioning, Repair, Selection,
 };
 use quorate_workloads::Overrides;
 use serde_json::Value;
@@ -144,6 +144,7 @@ fn strategy_settings_are_current() {
         ("detection", family::<Detection>("###")),
         ("handoff", family::<Handoff>("###")),
         ("repair", family::<Repair>("###")),
+        ("selection", family::<Selection>("###")),
     ];
     let sections = families.map(|(name, entries)| format!("## `{name}`\n\n{entries}")).concat();
     publish("strategies", "Strategy settings", &format!("{intro}\n\n{sections}"));

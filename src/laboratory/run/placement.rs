@@ -5,8 +5,9 @@ use crate::faults::{schedule, target};
 use crate::matrix::Planned;
 use crate::spec::Fault;
 use quorate_report::measure::{BALANCE, MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS, Measure};
-use quorate_strategies::partitioning::Placement;
+use quorate_strategies::partitioning::{Partitioner, Placement, TokenRange};
 use quorate_strategies::{Member, NodeId, Topology};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 pub fn changes_members(faults: &[Fault]) -> bool {
@@ -30,7 +31,12 @@ pub fn measures(planned: &Planned, measure_s: f64) -> Vec<Measure> {
     let mut members = cluster.topology().members;
     let Some(mut newest) = members.last().cloned() else { return Vec::new() };
     let mut placement = place(&members);
-    let largest = placement.ownership().values().map(|it| it.replica).fold(0.0, f64::max);
+    let share = share_of_data(&*partitioner, planned);
+    let mut shares = BTreeMap::<NodeId, f64>::new();
+    for (range, owners) in placement.ranges() {
+        owners.iter().for_each(|id| *shares.entry(*id).or_default() += share(range));
+    }
+    let largest = shares.into_values().fold(0.0, f64::max);
     let mean = placement.width() as f64 / members.len() as f64;
     let balance = BALANCE.of(mean / largest, members.len() as u64);
 
@@ -47,11 +53,28 @@ pub fn measures(planned: &Planned, measure_s: f64) -> Vec<Measure> {
         }
         let next = place(&members);
         let ranges = Placement::moves(&placement, &next).into_iter().map(|it| it.range);
-        let tokens: f64 = ranges.map(|it| (it.end.0 - it.start.0) as f64 + 1.0).sum();
-        moved += tokens / 2f64.powi(64) / next.width() as f64;
+        moved += ranges.map(&share).sum::<f64>() / next.width() as f64;
         (placement, changes) = (next, changes + 1);
     }
     std::iter::once(balance).chain((changes > 0).then(|| MOVED_SHARE.of(moved, changes))).collect()
+}
+
+/// Hashes spread any keys evenly. Ordered tokens do not, so there a sample of the records tells.
+fn share_of_data(
+    partitioner: &dyn Partitioner,
+    planned: &Planned,
+) -> impl Fn(TokenRange) -> f64 + use<> {
+    let keys =
+        crate::splits::sample(&planned.workload, 100_000 * u64::from(partitioner.is_ordered()));
+    let mut tokens = Vec::from_iter(keys.iter().map(|key| partitioner.token(key)));
+    tokens.sort_unstable();
+    move |TokenRange { start, end }| match tokens.len() {
+        0 => ((end.0 - start.0) as f64 + 1.0) / 2f64.powi(64),
+        all => {
+            let before = tokens.partition_point(|it| *it < start);
+            tokens[before..].partition_point(|it| *it <= end) as f64 / all as f64
+        }
+    }
 }
 
 /// The tail of the requests that overlap one of `moves_s`, in seconds of the measured phase.

@@ -132,7 +132,7 @@ fn stamp(program: &Path) -> String {
 }
 
 /// Whether the experiment starts the servers of a trial, and so knows their settings.
-pub(super) fn is_started(planned: &&Planned) -> bool {
+pub(crate) fn is_started(planned: &&Planned) -> bool {
     !planned.target.build().is_external()
 }
 

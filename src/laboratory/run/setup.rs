@@ -71,7 +71,7 @@ fn common(mut each: impl Iterator<Item = Vec<String>>) -> Vec<String> {
 /// The settings of choices that their names do not tell.
 pub(super) fn tuned(plan: &Plan) -> std::collections::BTreeMap<String, String> {
     let is_chosen = |axis: &str| axis == "target" || axes::path(axis).starts_with("cluster.");
-    let axes = plan.spec.matrix.0.iter().filter(|(axis, _)| is_chosen(axis));
+    let axes = plan.spec.matrix.0.iter().filter(|(axis, _)| is_chosen(axis) && axis != "cluster");
     axes.flat_map(|(_, values)| axes::untold(values)).collect()
 }
 
@@ -163,6 +163,10 @@ fn facts(planned: &Planned, extras: &ExperimentExtras, some_sync: bool) -> Vec<S
     let own = effective(planned, extras).into_iter().filter(tells);
     facts.extend(own.map(|(name, value)| match (&name[..], &value[..]) {
         ("network.ordered", "true") => "a slow packet holds up those behind it".to_string(),
+        (_, list) if name.ends_with(".splits") => {
+            let splits = serde_json::from_str::<Vec<String>>(list).unwrap_or_default();
+            format!("{} key ranges", splits.len() + 1)
+        }
         ("network.loss", _) => format!("{name} {value} (messages lost for good, above TCP)"),
         _ => format!("{name} {value}"),
     }));

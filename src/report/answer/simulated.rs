@@ -2,13 +2,12 @@
 
 /// How the paths of settings begin that only real processes take. Of an engine, the simulation
 /// takes when it syncs.
-const NOT_SIMULATED: [&str; 10] = [
+const NOT_SIMULATED: [&str; 9] = [
     "engine.",
     "strategies.compaction",
     "threads",
     "huge_pages",
     "tls",
-    "limits.buffer_mib",
     "limits.connections",
     "limits.disk_reserve_mib",
     "limits.memory_mib",

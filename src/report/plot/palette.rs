@@ -1,7 +1,9 @@
 //! Gives each strategy one colour and one marker, the same in every figure and every run.
 
 use super::style::{self, LineStyle};
-use quorate_strategies::{Compaction, Conflict, Detection, Family, Handoff, Partitioning, Repair};
+use quorate_strategies::{
+    Compaction, Conflict, Detection, Family, Handoff, Partitioning, Repair, Selection,
+};
 
 /// Distinct styles. The first name that mentions a registered strategy gets that strategy's style.
 pub(super) fn by_name(names: &[String]) -> Vec<LineStyle> {
@@ -26,6 +28,7 @@ fn registered(name: &str) -> Option<usize> {
         .or_else(|| position::<Detection>(name))
         .or_else(|| position::<Handoff>(name))
         .or_else(|| position::<Repair>(name))
+        .or_else(|| position::<Selection>(name))
 }
 
 #[cfg(test)]

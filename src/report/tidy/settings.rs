@@ -57,7 +57,7 @@ pub(crate) struct Setting {
 pub(crate) struct Settings(pub Vec<Setting>);
 
 /// Their values are names that the user chose.
-const NAMED_AXES: [&str; 2] = ["faults", "binary"];
+const NAMED_AXES: [&str; 3] = ["faults", "binary", "cluster"];
 /// The ends of the names of settings, and their units.
 const UNITS: [(&str, &str); 9] = [
     ("_kib_per_s", "KiB/s"),
@@ -91,7 +91,7 @@ impl Setting {
             let number = amount(text).map(|it| it.value).filter(|_| is_numeric);
             let label = match (name, text.as_str()) {
                 ("faults", "none") => "no faults".to_string(),
-                ("faults", _) => text.clone(),
+                ("faults" | "cluster", _) => text.clone(),
                 _ => labelled(name, text),
             };
             Level { text: text.clone(), label, number, rank: 0 }
