@@ -3,11 +3,7 @@
 import json
 
 from common import DEPLOY, Object, refusal, run, until
-from control_plane import ZONES, create_volumes, get, helm, prepare, previous_chart
-
-# Helm 3 has no server-side apply, and so no conflicts.
-IS_HELM_3 = run("helm", "version", "--short").startswith("v3")
-FORCE_CONFLICTS = [] if IS_HELM_3 else ["--force-conflicts"]
+from control_plane import ADOPT, ZONES, create_volumes, get, helm, prepare, previous_chart
 
 
 def zones_of(release, count):
@@ -43,7 +39,7 @@ def sizes(release: str) -> list[str]:
 
 
 def credentials() -> list[Object]:
-    return [get(f"secret/kv-user-{user}")["data"] for user in ["admin", "monitor"]]
+    return [get(f"secret/kv-user-{user}")["data"] for user in ["admin", "monitor", "shop"]]
 
 
 prepare(volumes=10)
@@ -100,6 +96,30 @@ bare_n = "cluster: {replication: {n: 2}}"
 assert '{"n":2}' in run("helm", "template", DEPLOY / "helm", "-f", "-", input=bare_n)
 print("unsafe and unknown values are refused")
 
+for mistake, users in {
+    "role": {"shop": {"grants": [{"role": "readwrite", "prefix": "cart:"}]}},
+    "prefx": {"shop": {"grants": [{"role": "write", "prefx": "cart:"}]}},
+    "prefix": {"shop": {"grants": [{"role": "write", "prefix": 1}]}},
+    "grnts": {"shop": {"grnts": []}},
+    "Shop": {"Shop": {}},
+    "n1": {"n1": {}},
+}.items():
+    said = refusal(*helm("kv", "--reset-then-reuse-values", "--no-hooks", users=users))
+    assert "schema" in said and mistake in said, said
+print("users that a node would reject are refused")
+
+shop = {"shop": {"grants": [{"role": "write", "prefix": "cart:"}]}}
+run(*helm("kv", "--reuse-values", "--no-hooks", users=shop))
+token = get("secret/kv-user-shop")["data"]["token"]
+assert "users.shop.revoked=true" in refusal(*helm("kv", replicas=4))
+assert "omits monitor" in refusal(*helm("kv", "--set=users.monitor=null", replicas=4, users=shop))
+assert get("secret/kv-user-shop")["data"]["token"] == token
+run(*helm("kv", "--reuse-values", "--no-hooks", "--set=users.shop.revoked=true"))
+assert "kv-user-shop" not in run("kubectl", "get", "secrets")
+run(*helm("kv", "--no-hooks", replicas=4, credentials={"keyGeneration": 2}, users=shop))
+assert get("secret/kv-user-shop")["data"]["token"] != token
+print("a user loses its token only when it is revoked, and then for good")
+
 before = state()
 run(*helm("kv", "--reuse-values", "--no-hooks", replicas=5, storage={"size": "0.5Ti"}))
 run(*helm("kv", "--reuse-values", "--no-hooks", storage={"size": "30Gi"}))
@@ -109,7 +129,8 @@ print("claims grow without a restart, and never shrink")
 
 before = credentials(), [claim["metadata"]["uid"] for claim in claims("kv")]
 run("helm", "uninstall", "kv")
-run(*helm("kv", replicas=5))
+assert "omits shop" in refusal(*helm("kv", replicas=5))
+run(*helm("kv", replicas=5, users=shop))
 assert (credentials(), [claim["metadata"]["uid"] for claim in claims("kv")]) == before
 print("the claims, the CA and the tokens outlive the release")
 
@@ -117,7 +138,7 @@ run(*helm("old", chart=previous_chart()))
 zones_of("old", 3)
 run(*helm("old"))
 assert "cannot be imported" in refusal(*helm("old", storage={"size": "40Gi"}))
-run(*helm("old", "--take-ownership", *FORCE_CONFLICTS, storage={"size": "40Gi"}))
+run(*helm("old", *ADOPT, storage={"size": "40Gi"}))
 run(*helm("old", storage={"size": "50Gi"}))
 assert sizes("old") == ["50Gi"] * 3, sizes("old")
 print("claims of the previous chart grow once Helm has adopted them")

@@ -12,6 +12,9 @@ from common import DEPLOY, SCRATCH, Failed, Object, run
 CHART = DEPLOY / "helm"
 ZONES = ["zone-a", "zone-b", "zone-c"]
 PREVIOUS_RELEASE = "04b50656"
+IS_HELM_3 = run("helm", "version", "--short").startswith("v3")
+# Helm 3 has no server-side apply, and so no conflicts.
+ADOPT = ["--take-ownership"] + ([] if IS_HELM_3 else ["--force-conflicts"])
 _TLS = ssl.create_default_context(
     cafile=Path(os.environ["KUBECONFIG"]).parent / "certs/apiserver.crt"
 )

@@ -6,7 +6,8 @@ image:
 
 # Raising it joins nodes. Before lowering it, run `quorate cluster leave`.
 replicas: 3
-# The pods that create the cluster: at least the replication factor. Fixed after installation.
+# How many of the first pods create the cluster: at least the replication factor. Fixed after
+# installation.
 founders: 3
 # Pod N is node N. A pod whose node has left the cluster needs a new id, e.g. {4: 14}.
 ids: {}
@@ -15,7 +16,8 @@ ids: {}
 # change the replication factor with `quorate cluster set`.
 cluster: {}
 
-# Each user gets a Secret, RELEASE-user-NAME, with `token` and `ca.crt`.
+# Each user gets a Secret, RELEASE-user-NAME, with `token` and `ca.crt`. A grant has a `role`
+# (read, write or admin) and may have a key `prefix`. To remove a user, set its `revoked` to true.
 users:
   admin: {grants: [{role: admin}]}
   monitor: {grants: []}

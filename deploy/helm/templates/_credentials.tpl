@@ -8,6 +8,28 @@ have, so templates read newer values with `dig`.
 {{ with dig "certManager" "issuerRef" dict .Values.credentials }}{{ toJson . }}{{ end }}
 {{- end }}
 
+{{/* The value `users` as JSON, without revoked users. */}}
+{{- define "quorate.users" -}}
+{{- $users := dict }}
+{{- range $user, $settings := .Values.users }}
+  {{- if and (kindIs "map" $settings) (not $settings.revoked) }}
+    {{- $_ := set $users $user (omit $settings "revoked") }}
+  {{- end }}
+{{- end }}
+{{- toJson $users }}
+{{- end }}
+
+{{/* Takes root and the `names` of the users that have a token. Forgotten values revoke none. */}}
+{{- define "quorate.refuseOmittedUsers" -}}
+{{- range $user := sortAlpha .names }}
+  {{- if not (kindIs "map" (get ($.root.Values.users | default dict) $user)) }}
+    {{- $keep := "To keep it, pass your values file or --reset-then-reuse-values" }}
+    {{- $remove := printf "To remove it, add --set users.%s.revoked=true" $user }}
+    {{- fail (printf "users omits %s, which has a token. %s. %s" $user $keep $remove) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "quorate.nodesSecret" -}}
 {{ .Values.credentials.existingSecret | default (print .Release.Name "-nodes") }}
 {{- end }}

@@ -15,8 +15,16 @@
 {{- end }}
 {{- $keep := pick $kept "ca.crt" "ca.key" }}
 
+{{- $installed := lookup "v1" "Secret" $namespace (print $name "-nodes") }}
+{{- $file := dig "data" "users.yaml" "" $installed | b64dec | fromYaml }}
+{{- $known := keys ($file.users | default dict) }}
+{{- range $key, $_ := ternary $kept dict .Release.IsInstall }}
+  {{- if hasSuffix ".token" $key }}{{ $known = append $known (trimSuffix ".token" $key) }}{{ end }}
+{{- end }}
+{{- include "quorate.refuseOmittedUsers" (dict "root" . "names" $known) }}
+
 {{- $users := dict }}
-{{- range $user, $settings := .Values.users }}
+{{- range $user, $settings := include "quorate.users" . | fromJson }}
 {{- $secret := print $name "-user-" $user }}
 {{- $copy := print $user ".token" }}
 {{- $token := lookup "v1" "Secret" $namespace $secret | dig "data" "token" "" }}
@@ -48,7 +56,6 @@ metadata:
   annotations: {helm.sh/resource-policy: keep}
 data: {{ toJson $keep }}
 
-{{- $installed := lookup "v1" "Secret" $namespace (print $name "-nodes") }}
 {{- $notes := dig "metadata" "annotations" dict $installed }}
 {{- $keyGeneration := dig "keyGeneration" 1 .Values.credentials | toString }}
 {{- $hasKeys := eq $keyGeneration (dig "quorate/key-generation" "1" $notes) }}
