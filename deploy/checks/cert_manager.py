@@ -57,6 +57,8 @@ with kubelet.running() as node:
     assert before.items() < node.processes().items()
     print("renewals and a new pod, whose certificate comes late, restart no node")
 
-    run(*helm("kv", "--reuse-values", replicas=4))
+    # The guard checks only what restarts pods.
+    run(*helm("kv", "--reuse-values", podAnnotations={"restart": "1"}))
+    await_members(1, 2, 3, 4)
     run("helm", "rollback", "kv")
     print("the guard passes over IPv6")

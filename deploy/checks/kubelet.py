@@ -38,7 +38,7 @@ class Worker:
         with suppress(Missing):
             self.pod.update_volumes(find)
             if not self.host and time.monotonic() >= self.next_start:
-                self.host = self.pod.start(self.containers[0])
+                self.host = self.pod.start(self.containers[0], find)
                 self.phase = "Running" if len(self.containers) == 1 else "Pending"
         if not self.host or (code := self.host.process.poll()) is None:
             return

@@ -41,11 +41,11 @@ def start(name: str, number: int, workload: Object) -> Host:
     pod = PODS_BY_NAME[name] = Pod(name, number, workload["spec"]["template"]["spec"])
     pod.update_volumes(find)
     for container in pod.spec.get("initContainers", []):
-        host = pod.start(container)
+        host = pod.start(container, find)
         host.wait()
         host.disconnect()
     [container] = pod.spec["containers"]
-    return pod.start(container)
+    return pod.start(container, find)
 
 
 def create_pod(number: int) -> Host:

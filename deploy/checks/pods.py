@@ -19,7 +19,7 @@ _serials = itertools.count()
 
 
 class Missing(Exception):
-    """A volume needs an object or a key that does not exist."""
+    """A volume or a variable needs an object or a key that does not exist."""
 
 
 def decoded(secret: Object) -> dict[str, str]:
@@ -79,13 +79,22 @@ class Pod:
                 _publish(self.folder(name), files)
                 self.published[name] = files
 
-    def start(self, container: Object) -> Host:
+    def start(self, container: Object, find: Find) -> Host:
         env: dict[str, str] = {}
+        for source in container.get("envFrom", []):
+            env |= _files({"configMap": source["configMapRef"]}, find)
 
         def expand(text: str) -> str:
             return re.sub(r"\$\((\w+)\)", lambda match: env[match[1]], text)
 
         for variable in container.get("env", []):
+            if source := variable.get("valueFrom", {}).get("configMapKeyRef"):
+                data = (find("ConfigMap", source["name"]) or {}).get("data", {})
+                if source["key"] in data:
+                    env[variable["name"]] = data[source["key"]]
+                elif not source.get("optional"):
+                    raise Missing(source["name"])
+                continue
             if "valueFrom" in variable:
                 assert variable["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.name"
             env[variable["name"]] = expand(variable.get("value", self.name))

@@ -8,12 +8,13 @@ import os
 
 import kubelet
 from common import QUORATE, refusal, run, until
-from control_plane import api, get, helm, prepare, previous_chart
+from control_plane import ADOPT, IS_HELM_3, api, get, helm, prepare, previous_chart
 from hosts import create_network
 from release import await_certificate, await_members, log_in, secret
 
 GUARD = {"timeoutSeconds": 5}
 DOWN, DROPPED = "needs-all-members-up", "must-keep-all-members"
+ATOMIC = ["--atomic" if IS_HELM_3 else "--rollback-on-failure", "--timeout=40s"]
 
 
 def upgrade(*flags: str, **values: object) -> list[object]:
@@ -76,10 +77,18 @@ def guard_restarts() -> None:
     print("an upgrade with an invalid setting is refused")
     node.crash("kv-2")
     assert_refused(DOWN, upgrade(image={"tag": "y"}))
-    assert_refused(DOWN, ["helm", "rollback", "kv", healthy])
+    other_image = revision()
+    assert_refused(DOWN, ["helm", "rollback", "kv", other_image])
     print("upgrades and rollbacks refuse to restart a pod while another is down")
 
-    before, token = node.processes(), secret("kv-user-admin")["token"]
+    before = node.processes()
+    run("helm", "rollback", "kv", healthy)
+    said = refusal(*upgrade(*ATOMIC, image={"tag": "y"}))
+    assert f"upgrade-{DOWN}" in said and "kv-rollback" not in said, said
+    assert "pending" not in run("helm", "history", "kv")
+    print("a rollback that changes no pod passes meanwhile, also after a refused upgrade")
+
+    token = secret("kv-user-admin")["token"]
     api("DELETE", "secrets/kv-user-admin")
     run(*upgrade(credentials={"generation": 2}))
     for number in [1, 3, 4, 5]:
@@ -104,6 +113,8 @@ def guard_restarts() -> None:
 def shrink(small: int) -> None:
     run(QUORATE, "cluster", "leave", "n5")
     assert_refused(DROPPED, ["helm", "rollback", "kv", small])
+    assert_refused("lower-replicas-or-set-ids", upgrade(image={"tag": "y"}))
+    print("an upgrade whose rollout would end at the pod of a node that has left is refused")
     run(*upgrade(replicas=4))
     await_members(1, 2, 3, 4)
     print("a pod can be dropped once its node has left")
@@ -121,6 +132,62 @@ def shrink(small: int) -> None:
     print("a rollback with the same members passes")
 
 
+def guard_volumes() -> None:
+    def sizes() -> set[str]:
+        claims = [get(f"pvc/data-kv-{number}") for number in [1, 2, 3, 4]]
+        return {claim["spec"]["resources"]["requests"]["storage"] for claim in claims}
+
+    run(*upgrade(*ADOPT, storage={"size": "30Gi"}))
+    small = revision()
+    run(*upgrade(storage={"size": "40Gi"}, service={"annotations": {"new": "yes"}}))
+    large = revision()
+    assert_refused("volumes-grew-use-upgrade", ["helm", "rollback", "kv", small])
+    assert "new" in get("service/kv")["metadata"]["annotations"]
+    values = run("helm", "get", "values", "kv", "--revision", small, "-o", "yaml")
+    run(*helm("kv", "--reset-values", "-f", "-"), input=values)
+    assert "new" not in get("service/kv")["metadata"]["annotations"] and sizes() == {"40Gi"}
+    print("a rollback to smaller volumes is refused; an upgrade with its values passes")
+
+    run("kubectl", "patch", "storageclass/standard", "-p", '{"allowVolumeExpansion": false}')
+    refusal(*upgrade(storage={"size": "50Gi"}))
+    run("helm", "rollback", "kv", large)
+    assert sizes() == {"40Gi"}
+    print("a growth that has failed can be rolled back")
+
+
+def correct_mistake() -> None:
+    def await_ready(count: int) -> None:
+        until("pods are ready", lambda: get("statefulset/kv")["status"]["readyReplicas"] == count)
+
+    def shop(role: str) -> dict[str, object]:
+        return {"shop": {"grants": [{"role": role}]}}
+
+    earlier = revision()
+    node.crashed.add("kv-4")
+    await_ready(3)
+    assert_refused(DOWN, upgrade(image={"tag": "y"}))
+    run(*upgrade("--no-hooks", image={"tag": "y"}))
+    node.crash("kv-1")
+    await_ready(2)
+    assert_refused(DOWN, upgrade(image={"tag": "z"}))
+    node.crashed.remove("kv-1")
+    await_ready(3)
+    print("the guard excuses only a pod at which a rollout has stalled")
+
+    run(*upgrade("--no-hooks", "--skip-schema-validation", users=shop("readwrite")))
+    node.crashed.clear()
+    until("the last pod fails its check", lambda: node.failures("kv-4"))
+    run(*upgrade(users=shop("write")))
+    await_members(1, 3, 4, 12)
+    print("an upgrade that corrects the mistake passes, and the rollout goes on")
+
+    run("helm", "rollback", "kv", earlier)
+    assert "quorate:y" not in json.dumps(get("statefulset/kv")["spec"])
+    print("a rollback that restarts the pods passes while all members are up")
+
+
+# The checks roll back further than the ten revisions that Helm keeps by default.
+os.environ["HELM_MAX_HISTORY"] = "0"
 prepare(volumes=5)
 create_network()
 with kubelet.running() as node:
@@ -128,3 +195,5 @@ with kubelet.running() as node:
     three_pods = guard_members()
     guard_restarts()
     shrink(three_pods)
+    guard_volumes()
+    correct_mistake()

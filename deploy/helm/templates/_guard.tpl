@@ -11,7 +11,7 @@ A job that must pass before an upgrade or rollback. Takes:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ trunc 32 .root.Release.Name | trimSuffix "." }}-{{ .event }}-{{ .rule }}
+  name: {{ trunc 28 .root.Release.Name | trimSuffix "." }}-{{ .event }}-{{ .rule }}
   labels: {{ $labels }}
   annotations:
     helm.sh/hook: pre-{{ .event }}
@@ -36,12 +36,15 @@ spec:
 {{- end }}
 
 {{/*
-A hook that fails unless all members of the cluster are up and at rest. Takes root, event, rule and:
+A hook that fails unless all members of the cluster are up and at rest. Takes root, event, rule,
+weight and:
 
-  id       The id of pod 1's node, whose certificate the job uses.
-  members  Nodes that must be members.
-  without  Numbers of pods that the job cannot reach, because their names lead to its own loopback.
-           It then passes only if none of them is a member.
+  id         The id of pod 1's node, whose certificate the job uses.
+  members    Nodes that must be members.
+  without    Numbers of pods that the job cannot reach, because their names lead to its own
+             loopback. It then passes only if none of them is a member.
+  command    Replaces `cluster wait`.
+  variables  Those of the container.
 */}}
 {{- define "quorate.guard" -}}
 {{- $root := .root }}
@@ -51,8 +54,10 @@ A hook that fails unless all members of the cluster are up and at rest. Takes ro
 {{- end }}
 {{- $timeout := print "--timeout-ms=" (include "quorate.guardSeconds" $root) "000" }}
 {{- $flags := list (print "--cluster=" (join "," $seeds)) $timeout }}
-{{- $arguments := concat (list "cluster" "wait") (.members | default list) $flags }}
+{{- $command := .command | default (list "cluster" "wait") }}
+{{- $arguments := concat $command (.members | default list) $flags }}
 {{- $job := dict "root" $root "name" "guard" "id" .id "arguments" $arguments }}
+{{- $_ := set $job "variables" .variables }}
 {{- $pod := include "quorate.jobPod" $job }}
 {{- $names := list }}
 {{- range .without }}
@@ -62,29 +67,42 @@ A hook that fails unless all members of the cluster are up and at rest. Takes ro
 {{- with $names }}
   {{- $pod = print $pod "\nhostAliases:\n" (dict "ip" "127.0.0.1" "hostnames" . | list | toYaml) }}
 {{- end }}
-{{- include "quorate.hook" (merge (dict "pod" $pod "weight" (ternary 1 2 (empty $names))) .) }}
+{{- include "quorate.hook" (merge (dict "pod" $pod) .) }}
 {{- end }}
 
-{{/*
-A pod in which the new image validates the new settings. All pods share the node files, so an
-invalid setting would keep any pod from restarting.
-*/}}
-{{- define "quorate.settingsPod" -}}
-{{- $founders := include "quorate.founders" . }}
-{{- $cluster := omit (include "quorate.cluster" . | fromJson) "tls" "users" }}
-{{- include "quorate.podBasics" . }}
+{{/* Takes root, arguments and optionally variables. A pod that runs `quorate` on its own. */}}
+{{- define "quorate.localPod" -}}
+{{- include "quorate.podBasics" .root }}
 containers:
   - name: guard
-    {{- include "quorate.containerBasics" . | nindent 4 }}
-    command:
-      - /usr/local/bin/quorate
-      - serve
-      - --check
-      - --id={{ (fromJsonArray $founders | first).id | int }}
-      - {{ print "--set=members=" $founders | quote }}
-      - {{ print "--set=cluster=" (toJson $cluster) | replace "$" "$$" | quote }}
+    {{- include "quorate.containerBasics" .root | nindent 4 }}
+    command: {{ prepend .arguments "/usr/local/bin/quorate" | toJson }}
+    {{- with .variables }}{{ nindent 4 . }}{{ end }}
     terminationMessagePolicy: FallbackToLogsOnError
     resources:
       requests: {cpu: 10m, memory: 64Mi}
       limits: {memory: 64Mi}
+{{- end }}
+
+{{/*
+A pod in which the new image validates the new settings. All pods share the node files, so an
+invalid setting would keep any pod from restarting. values.schema.json validates the users.
+*/}}
+{{- define "quorate.settingsPod" -}}
+{{- $founders := include "quorate.founders" . }}
+{{- $cluster := omit (include "quorate.cluster" . | fromJson) "tls" "users" }}
+{{- $id := printf "--id=%d" (int (fromJsonArray $founders | first).id) }}
+{{- $settings := print "--set=cluster=" (toJson $cluster) | replace "$" "$$" }}
+{{- $arguments := list "serve" "--check" $id (print "--set=members=" $founders) $settings }}
+{{- include "quorate.localPod" (dict "root" . "arguments" $arguments) }}
+{{- end }}
+
+{{/*
+Takes root, name, configMap and key. A variable for a rollback's job, whose value is that key of an
+installed ConfigMap. If there is no such key, the default from guard-rollback.yaml applies.
+*/}}
+{{- define "quorate.rollbackVariable" -}}
+{{- $source := dict "name" (print .root.Release.Name "-" .configMap) "key" .key "optional" true -}}
+envFrom: [{configMapRef: {name: {{ .root.Release.Name }}-rollback}}]
+env: [{name: {{ .name }}, valueFrom: {configMapKeyRef: {{ toJson $source -}} }}]
 {{- end }}

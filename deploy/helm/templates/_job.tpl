@@ -1,4 +1,7 @@
-{{/* Takes root, name, id and arguments. A pod that runs `quorate` as pod 1's node, of that id. */}}
+{{/*
+Takes root, name, id, arguments and optionally a container's `variables`. A pod that runs `quorate`
+as pod 1's node, of that id.
+*/}}
 {{- define "quorate.jobPod" -}}
 {{- $own := include "quorate.identity" (dict "root" .root "pod" 1 "id" .id) | fromJson }}
 {{- include "quorate.podBasics" .root }}
@@ -11,6 +14,7 @@ containers:
       - --tls-ca=/etc/quorate/certs/ca.crt
       - --tls-cert=/etc/quorate/certs/node.crt
       - --tls-key=/etc/quorate/certs/node.key
+    {{- with .variables }}{{ nindent 4 . }}{{ end }}
     terminationMessagePolicy: FallbackToLogsOnError
     resources:
       requests: {cpu: 10m, memory: 64Mi}
