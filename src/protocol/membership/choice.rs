@@ -100,27 +100,28 @@ impl Membership {
     }
 }
 
-/// The shortest round trip in the latest two windows that had any.
+/// The shortest round trip in the latest three windows that had any. One of them has nearly always
+/// got through a busy node at once, and yet a longer route shows within seconds.
 #[derive(Default)]
 pub(super) struct Distance {
-    shortest_us: Option<[u64; 2]>,
+    /// The latest window comes first.
+    shortest_us: Option<[u64; 3]>,
     window_ends_us: u64,
 }
 
 impl Distance {
-    /// Long enough for some heartbeats to get through a busy node at once.
-    const WINDOW_US: u64 = 15_000_000;
+    const WINDOW_US: u64 = 500_000;
 
     fn add(&mut self, now_us: u64, round_trip_us: u64) {
-        let [earlier, latest] = self.shortest_us.get_or_insert([round_trip_us; 2]);
+        let windows = self.shortest_us.get_or_insert([round_trip_us; 3]);
         if now_us >= self.window_ends_us {
-            (*earlier, *latest) = (*latest, round_trip_us);
+            *windows = [round_trip_us, windows[0], windows[1]];
             self.window_ends_us = now_us + Self::WINDOW_US;
         }
-        *latest = round_trip_us.min(*latest);
+        windows[0] = round_trip_us.min(windows[0]);
     }
 
     fn us(&self) -> Option<u64> {
-        self.shortest_us.map(|[earlier, latest]| earlier.min(latest))
+        self.shortest_us?.into_iter().min()
     }
 }
