@@ -172,3 +172,21 @@ fn tls_files(id: NodeId, tls: &Tls) -> [PathBuf; 3] {
 fn expand(path: &Path, id: NodeId) -> PathBuf {
     path.to_str().map_or(path.into(), |text| text.replace("{id}", &id.0.to_string()).into())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_expired_certificate_counts_only_where_clients_need_it() {
+        let (past, future) = (Timestamp::from_unix_s(0), Timestamp::now().after_days(1));
+        for (users, time, has_expired) in
+            [(true, past, true), (true, future, false), (false, past, false)]
+        {
+            let security = Security { users: users.then(PathBuf::new), ..Security::default() };
+            let expiries = vec![Expiry { of: "node", time: future }, Expiry { of: "ca", time }];
+            security.loaded_tls.store(Arc::new(LoadedTls { expiries, ..LoadedTls::default() }));
+            assert_eq!(security.has_expired(), has_expired, "{users} {time}");
+        }
+    }
+}

@@ -174,6 +174,8 @@ fn a_node_that_joins_like_another_has_its_own_redis_port() {
     );
     change_file(&cluster, 1, |file| format!("{file}listen: {{redis: \"{redis}\"}}\n"));
     cluster.start_all();
+    // Like a file that all members share.
+    change_file(&cluster, 1, |file| file.replacen("id: 1\n", "", 1));
     let mut joined = Cluster::prepare(1, "{}");
     let mut join = Command::new(env!("CARGO_BIN_EXE_quorate"));
     join.args(["cluster", "join", "n2", &format!("--grpc={grpc}"), &format!("--http={http}")]);
