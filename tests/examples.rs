@@ -37,3 +37,15 @@ fn the_embedded_engine_scans_a_prefix() {
     embedded_engine::run(folder.path(), &mut out).unwrap();
     assert_eq!(out, b"stock:milk = 3\nstock:tea = 12\n");
 }
+
+#[test]
+fn the_classic_node_file_is_valid_and_is_what_the_experiment_measures() {
+    let read = |path: &str| -> serde_json::Value {
+        serde_yaml::from_str(&std::fs::read_to_string(path).unwrap()).unwrap()
+    };
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/dynamo.yaml");
+    let experiment = read(concat!(env!("CARGO_MANIFEST_DIR"), "/experiments/reference.yaml"));
+    assert_eq!(read(file)["cluster"], experiment["matrix"]["cluster"][1]["dynamo"]);
+    let said = Cluster::prepare(1, "{}").cli(&format!("serve --check --id 5 --config {file}"));
+    assert_eq!(said.code, 0, "{said:?}");
+}

@@ -12,6 +12,7 @@ macro_rules! embed {
 /// The name and the text of each.
 pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "anti_entropy",
+    "availability",
     "calibration",
     "cassandra",
     "cassandra_kill",
@@ -36,10 +37,14 @@ pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "power_cut",
     "protocols",
     "quorum",
+    "ranges",
     "rebalance",
+    "reference",
     "registers",
     "replace",
+    "replication",
     "scale",
+    "selection",
     "sessions",
     "sloppy",
     "smoke",

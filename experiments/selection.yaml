@@ -1,0 +1,34 @@
+# Question: which replica selection keeps the tail of reads short?
+#
+# Three nodes hold all keys, and clients use the first, so each quorum read chooses one of the other
+# two. In `slow_replica`, the disk of the second takes 20 ms for two seconds in every ten, which is
+# less than `hedge_ms`. In `unequal_sites`, the others are round trips of 10 and 40 ms away.
+#
+# Expected: only `c3` notices the slow disk. `nearest` and `c3` keep to the near site.
+name: selection
+question: Which replica selection keeps the tail of reads short?
+answer: {lowest: read.p99}
+seed: 43
+draw_rings: true
+backend: simulation
+cluster: {nodes: 3, locations: [home, second, third]}
+network: {delay: "uniform(0.1ms, 0.3ms)"}
+disk: {read: exponential(0.1ms)}
+workload: {base: c, request_distribution: uniform, field_count: 1, field_length: 100}
+records: 2000
+load: {mode: open, rate: 1000, arrival: poisson, data_center: home}
+phases: {settle_s: 0, warm_up_s: 2, measure_s: 40}
+repeats: 5
+matrix:
+  faults:
+    - slow_replica:
+        - disk: {node: 2, slow: constant(20ms), at_s: 4, for_s: 2}
+        - disk: {node: 2, slow: constant(20ms), at_s: 14, for_s: 2}
+        - disk: {node: 2, slow: constant(20ms), at_s: 24, for_s: 2}
+        - disk: {node: 2, slow: constant(20ms), at_s: 34, for_s: 2}
+    - unequal_sites:
+        - link: {node: 2, delay: constant(5ms), at_s: 0}
+        - link: {node: 3, delay: constant(20ms), at_s: 0}
+  strategies.selection: [local_first, random, nearest, c3]
+figures:
+  - {x: selection, y: [read.p50, read.p99, read.p99.9], panels: faults}
