@@ -50,7 +50,8 @@ def scan(cluster: Cluster, group: int) -> float:
     """Returns the seconds that all pages took."""
     began, keys, cursor = time.monotonic(), [], ""
     while cursor is not None:
-        page = json.loads(cluster.get(1, f"/v1/kv?prefix={quote(prefix(group))}&cursor={cursor}")[1])
+        path = f"/v1/kv?prefix={quote(prefix(group))}&cursor={cursor}"
+        page = json.loads(cluster.get(1, path)[1])
         keys += [it["key"] for it in page["items"]]
         cursor = page["cursor"]
     if sorted(keys) != [f"{prefix(group)}{it}" for it in range(10)]:

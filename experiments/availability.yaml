@@ -1,8 +1,8 @@
 # Question: are 99.99 % of the requests served if a node crashes every ten minutes?
 #
-# Five nodes run for 50 simulated minutes. They crash in turn, each once, and return after two minutes.
-# So each is down for 4 % of the time, but never two at once. Clients do not repeat a request whose
-# outcome is unknown.
+# Five nodes run for 50 simulated minutes. They crash in turn, and return after two minutes. So each
+# is down for 4 % of the time, but never two at once. Clients do not repeat a request whose outcome
+# is unknown.
 #
 # Expected: with a quorum, only requests that are in flight on a crashing node fail. With W = 3,
 # three fifths of the writes fail while a node is down.

@@ -1,10 +1,11 @@
 # Question: which replica selection keeps the tail of reads short?
 #
 # Three nodes hold all keys, and clients use the first, so each quorum read chooses one of the other
-# two. In `slow_replica`, the disk of the second takes 20 ms for two seconds in every ten, which is
-# less than `hedge_ms`. In `unequal_sites`, the others are round trips of 10 and 40 ms away.
+# two. With `unequal_sites`, those are round trips of 10 and 40 ms away. With `slow_replica`, the
+# disk of the second takes 20 ms for two seconds in every ten, which is less than `hedge_ms`.
 #
-# Expected: only `c3` notices the slow disk. `nearest` and `c3` keep to the near site.
+# Expected: only `c3` notices the slow disk. `nearest` keeps to the near site, while `c3` turns to
+# the far one whenever many reads are in flight to the near one.
 name: selection
 question: Which replica selection keeps the tail of reads short?
 answer: {lowest: read.p99}
@@ -20,15 +21,16 @@ load: {mode: open, rate: 1000, arrival: poisson, data_center: home}
 phases: {settle_s: 0, warm_up_s: 2, measure_s: 40}
 repeats: 5
 matrix:
+  cluster:
+    - equal_sites: {}
+    - unequal_sites: {links: {home-second: 10ms, home-third: 40ms, second-third: 40ms}}
   faults:
+    - healthy: []
     - slow_replica:
         - disk: {node: 2, slow: constant(20ms), at_s: 4, for_s: 2}
         - disk: {node: 2, slow: constant(20ms), at_s: 14, for_s: 2}
         - disk: {node: 2, slow: constant(20ms), at_s: 24, for_s: 2}
         - disk: {node: 2, slow: constant(20ms), at_s: 34, for_s: 2}
-    - unequal_sites:
-        - link: {node: 2, delay: constant(5ms), at_s: 0}
-        - link: {node: 3, delay: constant(20ms), at_s: 0}
   strategies.selection: [local_first, random, nearest, c3]
 figures:
-  - {x: selection, y: [read.p50, read.p99, read.p99.9], panels: faults}
+  - {x: selection, y: [read.p50, read.p99, read.p99.9], by: faults, panels: cluster}

@@ -2,7 +2,7 @@
 
 use super::lines;
 use crate::cli::{print, say};
-use anyhow::{Context, ensure};
+use anyhow::{Context, anyhow, ensure};
 use quorate_strategies::partitioning::{RANGES_MAX, key_of_text, splits_of};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
@@ -31,6 +31,7 @@ const SAMPLE_KEYS: usize = 250_000;
 /// The rest of a key cannot be part of a split.
 const KEY_BYTES: usize = 257;
 const LINE_BYTES: u64 = 256 << 20;
+const FORMS: &str = "a key on each line, or a JSON object on each line";
 
 pub fn run(Args { file, ranges }: Args) -> anyhow::Result<ExitCode> {
     let input: Box<dyn Read> = if file.as_os_str() == "-" {
@@ -61,6 +62,19 @@ fn quoted(split: &str) -> String {
     format!("'{}'", split.replace('\'', "''"))
 }
 
+/// A key may begin with a `{tag}`, but hardly with a quoted one.
+fn is_record(line: &[u8]) -> bool {
+    let opened = line.trim_ascii_start().strip_prefix(b"{");
+    opened.is_some_and(|rest| rest.trim_ascii_start().starts_with(b"\""))
+}
+
+/// Also the start of an array, or of an object over several lines.
+fn is_json(line: &[u8]) -> bool {
+    let line = line.trim_ascii();
+    let inner = line.strip_prefix(b"[").unwrap_or(line);
+    is_record(inner) || matches!(inner, b"" | b"{")
+}
+
 fn sample(mut input: impl BufRead) -> anyhow::Result<Vec<Vec<u8>>> {
     let (mut kept, mut text, mut is_export) = (BTreeMap::new(), Vec::new(), None);
     for number in 1u64.. {
@@ -71,12 +85,10 @@ fn sample(mut input: impl BufRead) -> anyhow::Result<Vec<Vec<u8>>> {
         } else if text.trim_ascii().is_empty() {
             continue;
         }
-        // A key may begin with a `{tag}`, but hardly with a quoted one.
-        let opened = text.trim_ascii_start().strip_prefix(b"{");
-        let is_json = opened.is_some_and(|rest| rest.trim_ascii_start().starts_with(b"\""));
-        let key = match *is_export.get_or_insert(is_json) {
-            true => lines::parse(&text).map(|line| line.key.to_vec()),
-            false => listed_key(&text),
+        let key = match (*is_export.get_or_insert(is_record(&text)), is_json(&text)) {
+            (true, _) => lines::parse(&text).map(|line| line.key.to_vec()),
+            (false, false) => listed_key(&text),
+            (false, true) => Err(anyhow!("found JSON; allowed: {FORMS}")),
         };
         let mut key = key.with_context(|| format!("line {number}"))?;
         let hash: [u8; 32] = Sha256::digest(&key).into();
@@ -123,5 +135,9 @@ mod tests {
     fn a_bad_line_is_named() {
         let error = format!("{:#}", keys("a\n\nC:\\users\n").unwrap_err());
         assert!(error.starts_with("line 3: found `C:"), "{error}");
+        for (text, line) in [("[\n{\"key\":\"a\"}\n]\n", 1), ("# keys\n{\"key\":\"a\"}\n", 2)] {
+            let error = format!("{:#}", keys(text).unwrap_err());
+            assert!(error.starts_with(&format!("line {line}: found JSON")), "{error}");
+        }
     }
 }
