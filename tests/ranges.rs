@@ -116,3 +116,41 @@ fn a_node_file_with_wrong_or_no_splits_says_so() {
     let none = check("ranges");
     assert!(none.code == 0 && none.error.contains("quorate cluster splits"), "{none:?}");
 }
+
+#[test]
+fn a_user_sees_only_the_splits_that_it_may_read() {
+    let tls = "{ca: certs/ca.crt, certificate: certs/n1.crt, key: certs/n1.key}";
+    let ranges = "{partitioning: {ranges: {splits: ['cart:m', 'patient:ada']}}}";
+    let settings = "replication: {n: 1}, users: certs/users.yaml";
+    let mut cluster =
+        Cluster::prepare(1, &format!("{{{settings}, tls: {tls}, strategies: {ranges}}}"));
+    ok(&cluster, "certs certs --nodes 1");
+    let token = ok(&cluster, "users add certs/users.yaml shop --write cart:");
+    fs::write(cluster.config_path(1).with_file_name("certs/shop.token"), token).unwrap();
+    cluster.restart(1);
+    let of = |user| format!("--tls-ca certs/ca.crt --token-file certs/{user}.token");
+    for command in ["status --json", "cluster settings --json"] {
+        let said = |user| cluster.cli(&format!("{command} {}", of(user))).out;
+        until(command, || said("admin").contains("patient:ada"));
+        let shown = said("shop");
+        assert!(shown.contains("cart:m") && !shown.contains("patient"), "{shown}");
+    }
+    ok(&cluster, &format!("put cart:z v {}", of("shop")));
+    assert_eq!(ok(&cluster, &format!("scan --prefix cart: {}", of("shop"))), "cart:z\n");
+}
+
+#[test]
+fn a_changed_split_is_named() {
+    let ranges = "{partitioning: {ranges: {splits: [a, b, c]}}}";
+    let mut cluster =
+        Cluster::start(1, &format!("{{replication: {{n: 1}}, strategies: {ranges}}}"));
+    cluster.agreed_id(1);
+    cluster.signal(1, rustix::process::Signal::TERM);
+    cluster.wait_exit(1);
+    let file = fs::read_to_string(cluster.config_path(1)).unwrap();
+    fs::write(cluster.config_path(1), file.replace("[a, b, c]", "[a, c]")).unwrap();
+    cluster.spawn(1);
+    cluster.wait_exit(1);
+    let log = cluster.log(1);
+    assert!(log.contains(r#"ranges.splits[1]` was "b" and is "c""#), "{log}");
+}

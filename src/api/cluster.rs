@@ -392,7 +392,11 @@ impl SharedSettings {
     /// The differences from `before`, in words. None: there are none.
     pub fn changes_since(&self, before: &SharedSettings) -> Option<String> {
         let changed = before.named().into_iter().zip(self.named()).filter(|(a, b)| a != b);
-        let said = changed.map(|((name, was), (_, is))| format!("`{name}` was {was} and is {is}"));
+        let said = changed.map(|((name, was), (_, is))| {
+            let split = first_other_split(&before.partitioning, &self.partitioning);
+            let split = split.filter(|_| name == PARTITIONING);
+            split.unwrap_or_else(|| format!("`{name}` was {was} and is {is}"))
+        });
         Some(said.collect::<Vec<_>>().join("; ")).filter(|said| !said.is_empty())
     }
 
@@ -412,13 +416,25 @@ impl SharedSettings {
     fn named(&self) -> [(&'static str, String); 6] {
         [
             ("cluster.replication.n", self.factor().to_string()),
-            ("cluster.strategies.partitioning", json!(self.partitioning).to_string()),
+            (PARTITIONING, json!(self.partitioning).to_string()),
             ("cluster.strategies.conflict", self.conflict.clone()),
             ("cluster.replication.linearizable", format!("{:?}", self.linearizable)),
             ("cluster.keyspaces", json!(self.keyspaces).to_string()),
             ("sloppy` or `handoff: neighbour", if self.keeps_copies { "on" } else { "off" }.into()),
         ]
     }
+}
+
+const PARTITIONING: &str = "cluster.strategies.partitioning";
+
+/// Whole lists of splits are too long to compare by eye.
+fn first_other_split(was: &Choice<Partitioning>, is: &Choice<Partitioning>) -> Option<String> {
+    let name = is.name();
+    let [was, is] = [was, is].map(|it| it.settings().get("splits").and_then(Value::as_array));
+    let (was, is) = (was?, is?);
+    let at = (0..was.len().max(is.len())).find(|at| was.get(*at) != is.get(*at))?;
+    let [was, is] = [was, is].map(|it| it.get(at).map_or("absent".into(), Value::to_string));
+    Some(format!("`{PARTITIONING}.{name}.splits[{at}]` was {was} and is {is}"))
 }
 
 /// The settings that the built-in partitioners had in 0.1.0.

@@ -10,16 +10,18 @@
 
 mod audit;
 pub mod rules;
+mod splits;
 #[cfg(test)]
 mod tests;
 
 use crate::Security;
 pub use audit::note_denial;
 use axum::http::{HeaderMap, header};
+use quorate_api::cluster::Hello;
 use quorate_api::trace::Trace;
 use quorate_api::{Failure, Request};
 use quorate_security::{Role, Stream, Subject, TokenHash, User, UserName, Users};
-use quorate_strategies::NodeId;
+use quorate_strategies::{Choice, NodeId, Partitioning};
 use quorate_wire::{Ask, StatusReply};
 use rules::Rule;
 use std::fmt;
@@ -207,10 +209,14 @@ impl Caller {
 
     /// None: it needs no role.
     pub fn admin_prefixes(&self) -> Option<Vec<String>> {
+        self.prefixes(Role::Admin)
+    }
+
+    fn prefixes(&self, role: Role) -> Option<Vec<String>> {
         let Login { security, name, .. } = self.login.as_ref()?;
         Some(security.with_users(|all| {
             let grants = all.users.get(name).into_iter().flat_map(|user| &user.grants);
-            grants.filter(|it| it.role == Role::Admin).map(|it| it.prefix.clone()).collect()
+            grants.filter(|it| it.role >= role).map(|it| it.prefix.clone()).collect()
         }))
     }
 
@@ -231,7 +237,26 @@ impl Caller {
     /// Removes the names of keys that the caller may not read.
     pub fn redact(&self, mut status: StatusReply) -> StatusReply {
         status.hot_keys.retain(|hot| self.require(Role::Read, &hot.key).is_ok());
+        let partitioning = serde_json::from_str(&status.partitioning).ok();
+        if let Some(shown) = partitioning.and_then(|it| self.hide_splits(&it)) {
+            status.partitioning = serde_json::json!(shown).to_string();
+        }
         status
+    }
+
+    /// The same for a node's greeting.
+    pub fn redact_hello(&self, mut hello: Hello) -> Hello {
+        hello.node.iter_mut().for_each(|it| self.redact_traces(&mut it.slow_requests));
+        if let Some(settings) = hello.agreement.as_mut().map(|it| &mut it.settings)
+            && let Some(shown) = self.hide_splits(&settings.partitioning)
+        {
+            settings.partitioning = shown;
+        }
+        hello
+    }
+
+    fn hide_splits(&self, partitioning: &Choice<Partitioning>) -> Option<Choice<Partitioning>> {
+        splits::hidden(partitioning, &self.prefixes(Role::Read)?)
     }
 
     /// The same for a slow log.

@@ -196,7 +196,8 @@ impl GrpcPort {
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(shared.opened());
                 open.await.ok_or_else(|| io::Error::other(STOPPING))?;
-                let own = ((shared.id(), shared.fingerprint()), shared.hello());
+                let own =
+                    ((shared.id(), shared.fingerprint()), caller.redact_hello(shared.hello()));
                 stream.send(&single(Kind::Pong, &own)).await?;
                 let (stream, permit) = (socket::Stream::adopt(stream)?, permit.into_session());
                 self.tell(Inbound::Client { stream, frames, permit, caller, tracing }).await
@@ -241,8 +242,7 @@ impl GrpcPort {
                 }
             },
         };
-        let (told, mut hello) = answer;
-        hello.node.iter_mut().for_each(|it| caller.redact_traces(&mut it.slow_requests));
+        let (told, mut hello) = (answer.0, caller.redact_hello(answer.1));
         let Told::Status(status) = told else { return Ok((told, hello)) };
         hello.node.iter_mut().for_each(|it| it.admin_prefixes = caller.admin_prefixes());
         Ok((Told::Status(caller.redact(status)), hello))
