@@ -1,4 +1,4 @@
-//! The strategies between which a user can choose. There are seven families, and each has one trait:
+//! The strategies between which a user can choose. There are seven families, each with one trait:
 //!
 //! ```text
 //!   family         trait         input                           decides

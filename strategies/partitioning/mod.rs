@@ -24,8 +24,8 @@
 //! * The replicas of a key are spread evenly over data centres, however few nodes they have. An odd
 //!   one goes where a rack has none yet. For a number in each, each is placed by itself.
 //! * All keys are assumed to get the same load. Ranges with much load are not split.
-//! * Under `hash_slots` and `ranges`, a join spares the old members only if the new one has a higher
-//!   id than all members.
+//! * Under `hash_slots` and `ranges`, a join spares the old members only if the new one has a
+//!   higher id than all members.
 
 mod balanced_slots;
 mod hash_slots;

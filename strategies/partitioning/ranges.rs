@@ -36,7 +36,7 @@ const COUNT: u32 = 256;
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Settings {
-    /// The first key of each range but the first, ascending: at most 1,023 keys of up to 256 bytes,
+    /// The keys at which a new range begins, ascending: at most 1,023 keys of up to 256 bytes,
     /// and 32 KiB in all. `\xNN` is any byte, and `\\` a backslash. `quorate cluster splits`
     /// derives them from sample keys.
     splits: Vec<String>,
@@ -65,7 +65,7 @@ impl Ranges {
         let splits = splits::parse(&splits)?;
         let ranges = if splits.is_empty() { count } else { splits.len() as u32 + 1 };
         if count != COUNT && count != ranges {
-            let allowed = format!("none, or {ranges} as the `splits` make");
+            let allowed = format!("{ranges}, one more than there are `splits`, or no `count`");
             return Err(Invalid::setting("count", count, allowed));
         }
         Ok(Ranges { splits, count: ranges, seed })

@@ -6,7 +6,8 @@
 //! ```
 //!
 //! Times and reported queues are moving averages. The cube makes a long queue cost more than a slow
-//! replica does, and the open requests keep all coordinators from choosing the same one.
+//! replica does, and the open requests keep all coordinators from choosing the same one. A peer
+//! that is suspected comes last, since it sends nothing that could raise its score.
 //!
 //! # Caveats
 //!
@@ -23,7 +24,7 @@ use std::collections::BTreeMap;
 
 pub(super) const ENTRY: Entry<dyn Selector> = Entry {
     name: "c3",
-    about: "ranks replicas by response time and queue length; reacts to load, but splits batches",
+    about: "ranks replicas by response time and queue length; reacts to load, but costs more CPU",
     paper: "Suresh, Canini, Schmid and Feldmann, NSDI 2015, section 3.1",
     schema: of::<Settings>,
     build: |settings| Ok(Box::new(C3 { settings: read(settings)?, replicas: BTreeMap::new() })),
@@ -89,8 +90,10 @@ fn average(mean: &mut Option<f64>, alpha: f64, sample: f64) {
 
 impl Selector for C3 {
     fn choose(&mut self, occasion: Occasion, candidates: &[Candidate]) -> usize {
-        let scores = candidates.iter().map(|it| self.score(occasion, it)).enumerate();
-        scores.min_by(|one, other| one.1.total_cmp(&other.1)).map_or(0, |it| it.0)
+        let is_gone = |it: &Candidate| it.is_suspect && !it.is_own;
+        let ranks = candidates.iter().map(|it| (is_gone(it), self.score(occasion, it))).enumerate();
+        let least = ranks.min_by(|(_, a), (_, b)| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
+        least.map_or(0, |it| it.0)
     }
 
     fn observes(&self) -> bool {

@@ -33,7 +33,8 @@ pub struct Candidate {
     pub is_remote: bool,
     /// It has missed a hedge in the last five seconds, or goes down again and again.
     pub is_slow: bool,
-    /// The failure detector has doubts, or has not heard it yet.
+    /// The failure detector has doubts or has not heard it yet, or nothing has come from it since
+    /// it missed a hedge.
     pub is_suspect: bool,
     /// The shortest recent round trip, without the time to serve a request. Heartbeats keep it
     /// current. None: it has not been measured.

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn Selector> = Entry {
     name: "nearest",
-    about: "the replicas with the shortest round trips; among equals, concurrent reads ask the same",
+    about: "the replicas with the shortest round trips; among equals, it batches reads",
     paper: "MongoDB's read preference `nearest`, with its latency window",
     schema: of::<Settings>,
     build: |settings| Ok(Box::new(Nearest(read(settings)?, LocalFirst::default()))),

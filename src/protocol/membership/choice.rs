@@ -22,6 +22,7 @@ impl Membership {
         if let Some(index) = self.index(id) {
             let member = &mut self.members[index];
             member.slow_until_us = now_us + SLOW_US;
+            member.is_silent = id != self.id;
             self.unproven.insert(id, now_us);
             if !member.is_watched && id != self.id {
                 member.probe(now_us, &self.detection);
@@ -79,6 +80,7 @@ impl Membership {
         it.is_remote = self.remote.binary_search(&id).is_ok();
         it.is_slow = member.is_some_and(|it| it.slow_until_us.max(it.damped_until_us) > now_us);
         it.is_suspect = member.is_none_or(|it| it.liveness.health() != Health::Up);
+        it.is_suspect |= it.is_slow && member.is_some_and(|it| it.is_silent);
         it.round_trip_us = if it.is_own { Some(0) } else { member.and_then(|it| it.distance.us()) };
         it
     }
@@ -95,7 +97,9 @@ impl Membership {
     /// A batch of a peer has answered one that this node sent so long ago, waiting aside.
     pub fn measured(&mut self, id: NodeId, now_us: u64, round_trip_us: u64) {
         if let Some(index) = self.index(id) {
-            self.members[index].distance.add(now_us, round_trip_us);
+            let member = &mut self.members[index];
+            member.is_silent = false;
+            member.distance.add(now_us, round_trip_us);
         }
     }
 }

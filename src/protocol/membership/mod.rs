@@ -127,6 +127,8 @@ struct Member {
     muted: bool,
     /// Until this time other members are asked first, because this one did not answer in time.
     slow_until_us: u64,
+    /// Nothing has come from it since then.
+    is_silent: bool,
     distance: choice::Distance,
     /// The members with which this one exchanges heartbeats, by their places.
     watchers: Vec<usize>,
@@ -152,6 +154,7 @@ impl Member {
             liveness,
             muted: false,
             slow_until_us: 0,
+            is_silent: false,
             distance: Default::default(),
             watchers: Vec::new(),
             is_watched: false,

@@ -16,8 +16,8 @@ impl Node {
         self.coordinator.recorder.steps.drain(..)
     }
 
-    /// The replicas that a request has waited for in vain, and the owners that were too dead to be asked.
-    /// Without a key, all members count as owners.
+    /// The replicas that a request has waited for in vain, and the owners that were too dead to
+    /// be asked. Without a key, all members count as owners.
     pub fn unanswered(&self, trace: &Trace, key: Option<&[u8]>) -> Vec<Replica> {
         let owners = match key {
             Some(key) => self.routing.write_owners(key).as_slice().to_vec(),
