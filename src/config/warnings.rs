@@ -13,6 +13,7 @@ impl NodeConfig {
         self.wildcard_addresses()
             .chain(self.unprotected())
             .chain(self.cluster.warnings(nodes))
+            .chain(self.cluster.large_buffers())
             .chain(self.few_ranges())
             .collect()
     }
@@ -25,7 +26,7 @@ impl NodeConfig {
                        change them later, and keys with a common prefix would fill a few nodes";
         let field = "cluster.strategies.partitioning.ranges.splits";
         let is_few = splits.is_empty() || members > n && splits.len() + 1 < members;
-        is_few.then(|| OutOfRange::new(field, format!("a list of {}", splits.len()), allowed))
+        is_few.then(|| OutOfRange::new(field, format!("{} splits", splits.len()), allowed))
     }
 
     /// Members at an address such as `0.0.0.0`, which other hosts cannot connect to.
@@ -46,7 +47,6 @@ impl ClusterConfig {
         all.into_iter()
             .flatten()
             .chain(self.small_buffers())
-            .chain(self.large_buffers())
             .chain(self.overridden_sizes())
             .chain(self.suspended_removal(nodes))
             .collect()
@@ -74,7 +74,8 @@ impl ClusterConfig {
         (found < least).then(|| OutOfRange::new("cluster.limits.buffer_mib", found, allowed))
     }
 
-    /// Buffers come on top of the memory, for which the manual allows half as much again.
+    /// Buffers come on top of the memory, for which the manual allows half as much again. Only a
+    /// node has derived their size.
     fn large_buffers(&self) -> Option<OutOfRange> {
         let (found, buffer) = (self.limits.memory_mib?, self.limits.buffer_mib as u64);
         let allowed = format!(
