@@ -248,7 +248,7 @@ fn a_client_that_does_not_read_waits_and_loses_nothing() {
     (0..2_000).for_each(|_| assert_eq!(slow.reply().len(), 50_000));
     assert_eq!([slow.reply(), slow.reply()], ["+OK", "closed"]);
 
-    other.expect(&format!("MGET{} => -TRYAGAIN overloaded…", " k".repeat(2_000)));
+    other.expect(&format!("MGET{} => -ERR the reply exceeds 16 MiB…", " k".repeat(2_000)));
     // Each may hold a MiB before its reads are refused.
     let mut hoarders = [ports[0]; 48].map(Client::new);
     hoarders.iter_mut().for_each(|it| it.send(&"GET k\r\n".repeat(2_000)));
@@ -302,7 +302,7 @@ fn a_taken_port_stops_a_node_only_if_it_was_asked_for() {
 #[test]
 fn a_scan_of_key_ranges_is_in_order_however_long_the_common_prefix() {
     let (_cluster, ports) = start(1, "engine: memory, strategies: {partitioning: ranges}");
-    let long = (0..5_000).map(|it| format!("tenant/0042/orders/2027/{it:04}"));
+    let long = (0..9_000).map(|it| format!("{}{it:04}", "tenant/42/".repeat(90)));
     let keys = Vec::from_iter(["a".into()].into_iter().chain(long).chain(["z".into()]));
     let mut client = Client::new(ports[0]);
     keys.chunks(1_000).for_each(|it| client.expect(&format!("MSET {} v => +OK", it.join(" v "))));
@@ -311,7 +311,7 @@ fn a_scan_of_key_ranges_is_in_order_however_long_the_common_prefix() {
         let reply = client.ask(&format!("SCAN {cursor}")).replace(['[', ']'], "");
         let mut words = reply.split_whitespace().map(String::from);
         cursor = words.next().unwrap();
-        assert!(words.clone().count() <= 2_011, "a reply stays small");
+        assert!(reply.len() < 7 << 20, "a reply stays within its bound");
         found.extend(words);
     }
     assert_eq!(found, keys);

@@ -59,12 +59,13 @@ fn address(text: &str) -> Result<Address, String> {
     text.to_string().try_into()
 }
 
-/// A file that all members share has no `id`, and any of theirs will do.
+/// A file that all members share has no `id`, and any of theirs will do. Nor need it have `data`.
 fn as_a_member(file: PathBuf) -> anyhow::Result<Sources> {
     let mut sources = Sources::from_file(file);
     let tree: serde_json::Value = quorate_schema::yaml::read(&sources.merged()?)?;
     let id = tree.pointer("/members/0/id").filter(|_| tree.get("id").is_none());
     sources.overrides.extend(id.map(|id| Override::new("id", id.clone())));
+    sources.overrides.extend(tree.get("data").is_none().then(|| Override::new("data", "data")));
     Ok(sources)
 }
 

@@ -179,7 +179,7 @@ impl Plan {
     }
 }
 
-fn size(bytes: f64) -> String {
+pub(super) fn size(bytes: f64) -> String {
     match bytes / f64::from(1 << 20) {
         mib @ 1_024.0.. => format!("{:.1} GiB", mib / 1_024.0),
         mib => format!("{mib:.1} MiB"),

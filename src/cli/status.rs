@@ -146,10 +146,11 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
         "weight",
         "owns first",
         "owns any",
+        "data",
         if view.members.iter().all(|it| it.data_center.is_empty()) { "rack" } else { "location" },
         "version",
     ];
-    let mut table = TextTable::plain(&headings, &[4, 5, 6, 7, 8]);
+    let mut table = TextTable::plain(&headings, &[4, 5, 6, 7, 8, 9]);
     for member in &view.members {
         table.row(row(member, own(answers, member.id), is_behind(answers, member.id)));
     }
@@ -270,6 +271,7 @@ fn row(member: &MemberStatus, own: Option<&StatusReply>, is_behind: bool) -> Vec
         member.weight.to_string(),
         format!("{:.1} %", 100.0 * member.owns_first),
         format!("{:.1} %", 100.0 * member.owns_any),
+        own.map_or_else(silent, |status| super::plan::size(status.data_bytes as f64)),
         [&member.data_center, &member.rack].map(String::as_str).join(" ").trim().to_string(),
         own.map_or_else(silent, |status| status.version.clone()),
     ]

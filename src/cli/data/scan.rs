@@ -29,10 +29,10 @@ pub struct Args {
     /// Stop after this many keys, and print a cursor [default: all keys]
     #[arg(long, value_name = "KEYS", value_parser = clap::value_parser!(u64).range(1..))]
     limit: Option<u64>,
-    /// Continue an earlier scan
+    /// Continue an earlier scan; repeat its --prefix, --start and --end
     #[arg(long, value_parser = cursor)]
     cursor: Option<Bytes>,
-    /// Begin at the token of this key
+    /// Begin where this key is in the order of the scan
     #[arg(long, value_name = "KEY")]
     from: Option<String>,
     #[command(flatten)]
@@ -48,6 +48,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 }
 
 fn list(session: &Arc<Session>, args: Args) -> anyhow::Result<()> {
+    let bounds = [("--prefix", &args.prefix), ("--start", &args.start), ("--end", &args.end)];
+    let bounds = Vec::from_iter(bounds.iter().filter(|it| it.1.is_some()).map(|it| it.0));
     let detail = if args.values { Detail::Values } else { Detail::Keys };
     let scan = Scan::new(args.prefix.unwrap_or_default(), PAGE_KEYS, detail);
     let scan = scan.between(args.start.unwrap_or_default(), args.end.unwrap_or_default());
@@ -69,6 +71,9 @@ fn list(session: &Arc<Session>, args: Args) -> anyhow::Result<()> {
     if json {
         print(format!("],\"cursor\":{}}}\n", serde_json::json!(cursor)))?;
     } else if let Some(cursor) = cursor {
+        if !bounds.is_empty() {
+            say(format!("there are more keys: repeat {}, and", bounds.join(" and ")));
+        }
         say(format!("continue with --cursor {cursor}"));
     }
     Ok(())

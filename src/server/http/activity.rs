@@ -45,7 +45,12 @@ pub async fn get(
     slow.truncate(SLOW_REQUESTS);
     caller.redact_traces(&mut slow);
     let slow = Value::from_iter(slow.iter().map(Trace::to_json));
-    let body = json!({ "hot_keys": hot, "slow_requests": slow, "unreachable": silent, "warnings": warnings });
+    let body = json!({
+        "hot_keys": hot,
+        "slow_requests": slow,
+        "unreachable": silent,
+        "warnings": warnings,
+    });
     let body = node.bodies.keep(body.to_string().into())?;
     Ok(([(header::CONTENT_TYPE, "application/json")], body).into_response())
 }

@@ -274,7 +274,7 @@ impl Connection {
             }
             Reply::Read(_) if self.pipeline.item(ticket.number).bytes() > share => {
                 let why = format!(
-                    "the reply exceeds {} MiB, a quarter of `limits.buffer_mib`; ask for fewer keys",
+                    "the reply exceeds {} MiB, a quarter of `limits.buffer_mib`; read fewer keys",
                     share >> 20
                 );
                 (false, Err(Failure::Invalid(why)))

@@ -18,6 +18,8 @@ const PAGE_KEYS: u32 = 2_000;
 /// The bounds of one reply.
 const MOST_KEYS: usize = 100_000;
 const MOST_BYTES: usize = 16 << 20;
+/// A `SCAN` reads up to so many pages to reach a cursor that is valid on every node.
+const MOST_PAGES: u32 = 25;
 
 fn page(cx: &Context, scan: Scan, then: impl Continuation<Page>) -> Next {
     let request = cx.request(Bytes::new(), Operation::Scan(Box::new(scan)));
@@ -62,7 +64,7 @@ impl Search {
                     self.found.retain(|key| of_token(cx.node.token_of(key)) < next);
                     self.finish(next)
                 }
-                Some(_) if self.pages > 0 => {
+                Some(_) if self.pages >= MOST_PAGES || self.bytes > MOST_BYTES / 4 => {
                     self.finish(cx.session.handle.redis_cursors.lock().keep(&from))
                 }
                 _ => {
