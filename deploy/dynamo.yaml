@@ -1,5 +1,6 @@
 # The classic Dynamo configuration, for five nodes on one machine. It favours availability: writes
-# go on while any two nodes are up, reads may then be stale, and clients must merge siblings.
+# go on while one owner of the key and any other node are up. Reads may then be stale, and clients
+# must merge siblings.
 # experiments/reference.yaml measures it beside the defaults.
 #
 #   quorate serve --config deploy/dynamo.yaml --id 1 --data n1      and so on, up to 5

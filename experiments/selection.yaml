@@ -1,7 +1,7 @@
 # Question: which replica selection keeps the tail of reads short?
 #
 # Three nodes hold all keys, and clients use the first, so each quorum read chooses one of the other
-# two. With `unequal_sites`, those are round trips of 10 and 40 ms away. With `slow_replica`, the
+# two. Those are either near, or round trips of 10 and 40 ms away. With `slow_replica`, the
 # disk of the second takes 20 ms for two seconds in every ten, which is less than `hedge_ms`.
 #
 # Expected: only `c3` notices the slow disk. `nearest` keeps to the near site, while `c3` turns to
@@ -21,9 +21,7 @@ load: {mode: open, rate: 1000, arrival: poisson, data_center: home}
 phases: {settle_s: 0, warm_up_s: 2, measure_s: 40}
 repeats: 5
 matrix:
-  cluster:
-    - equal_sites: {}
-    - unequal_sites: {links: {home-second: 10ms, home-third: 40ms, second-third: 40ms}}
+  links: [{home-second: 0ms, home-third: 0ms}, {home-second: 10ms, home-third: 40ms}]
   faults:
     - healthy: []
     - slow_replica:
@@ -33,4 +31,10 @@ matrix:
         - disk: {node: 2, slow: constant(20ms), at_s: 34, for_s: 2}
   strategies.selection: [local_first, random, nearest, c3]
 figures:
-  - {x: selection, y: [read.p50, read.p99, read.p99.9], by: faults, panels: cluster}
+  - x: selection
+    y: [read.p50, read.p99, read.p99.9]
+    by: faults
+    panels: links
+    rename:
+      home-second 0ms, home-third 0ms: Equal sites
+      home-second 10ms, home-third 40ms: Sites at 10 and 40 ms
