@@ -18,7 +18,7 @@ use quorate_protocol::ClientTag;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 /// The most states that one search generates.
-const BUDGET: usize = 20_000;
+const BUDGET: usize = 100_000;
 
 /// How far any wall clock has been behind and ahead.
 #[derive(Clone, Copy, Default)]
