@@ -507,7 +507,7 @@ impl Checker {
             values,
             write: None,
         });
-        if is_settled && self.must_succeed(world, sent) && read_repair != ReadRepair::None {
+        if is_settled && self.must_succeed(world, sent) {
             self.read_at_all.insert(sent.request.key.clone());
         }
         Ok(())
@@ -526,6 +526,7 @@ impl Checker {
 
     fn check_agreement(&self, world: &World, key: &Bytes) -> Result<(), Violation> {
         let is_excused = self.keyspaces.is_forked(key)
+            || world.files.extras.replication.read_repair == ReadRepair::None
             || world.recoveries.has_split
             || self.is_half_pruned(world, key)
             || world.ids().any(|id| self.may_be_a_new_cluster(world, id));

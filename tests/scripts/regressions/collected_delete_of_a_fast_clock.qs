@@ -23,4 +23,4 @@ get n1 k2 level=all
    506.444 ms  n1 hears n3
    508.083 ms  n2 hears n1
    509.656 ms  n1 hears n2
-  7007.899 ms  n1 get k2: nothing (all, 3 of 3) after 7.399 ms
+  7006.801 ms  n1 get k2: nothing (all, 3 of 3) after 6.301 ms

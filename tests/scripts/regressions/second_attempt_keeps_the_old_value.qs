@@ -17,4 +17,4 @@ get n1 color
     10.950 ms  n1 put color old: done (all, 3 of 3) after 0.950 ms
   2015.000 ms  n1 put color new: unknown after 2004.050 ms: timed out: 0 of 2 replicas answered
   2018.950 ms  settled
-  2070.400 ms  n1 get color: old (quorum, 2 of 3) after 51.450 ms
+  2019.350 ms  n1 get color: old (quorum, 2 of 3) after 0.400 ms
