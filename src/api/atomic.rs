@@ -3,6 +3,9 @@
 //! An [`Atomic`] is a condition and an update. Send it as [`Operation::Atomic`], and pass the
 //! answer in the reply to [`Report::unpack`]. It is applied at most once.
 
+#[doc(hidden)]
+pub mod program;
+
 use crate::Operation;
 use bytes::{Buf, BufMut, Bytes};
 use quorate_strategies::conflict::{Answer, Payload, Shown, Version};
@@ -40,7 +43,7 @@ impl Atomic {
     pub fn operands(&self) -> [&[u8]; 2] {
         let update: &[u8] = match &self.update {
             Update::Put { value, .. } | Update::Append(value) | Update::AddFloat(value) => value,
-            Update::Delete | Update::Add(_) | Update::Expire(_) => &[],
+            Update::Delete | Update::Add(_) | Update::Expire(_) | Update::Program(_) => &[],
         };
         [update, if let Condition::Equals(value) = &self.condition { &value[..] } else { &[] }]
     }
@@ -51,7 +54,7 @@ impl Atomic {
             Update::Put { value, .. } | Update::Append(value) | Update::AddFloat(value) => {
                 Some(value)
             }
-            Update::Delete | Update::Add(_) | Update::Expire(_) => None,
+            Update::Delete | Update::Add(_) | Update::Expire(_) | Update::Program(_) => None,
         };
         [
             update,
@@ -61,7 +64,27 @@ impl Atomic {
 
     /// The size of the operands.
     pub fn bytes(&self) -> usize {
-        self.operands().iter().map(|operand| operand.len()).sum()
+        let own = if let Update::Program(program) = &self.update { program.bytes } else { 0 };
+        own + self.operands().iter().map(|operand| operand.len()).sum::<usize>()
+    }
+
+    /// Whether it at most deletes.
+    #[doc(hidden)]
+    pub fn only_deletes(&self) -> bool {
+        match &self.update {
+            Update::Program(program) => program.only_deletes,
+            other => *other == Update::Delete,
+        }
+    }
+
+    /// Whether a read can often answer it.
+    #[doc(hidden)]
+    pub fn is_often_skipped(&self) -> bool {
+        match &self.update {
+            Update::Program(program) => program.is_often_skipped,
+            Update::Delete | Update::Expire(_) => true,
+            _ => self.condition != Condition::Always,
+        }
     }
 }
 
@@ -89,6 +112,9 @@ pub enum Update {
     AddFloat(Bytes),
     /// Skipped if the value is absent.
     Expire(Expiry),
+    /// Made by a node for its Redis clients. No frame carries it.
+    #[doc(hidden)]
+    Program(program::Program),
 }
 
 /// When a value expires. A time that has already come deletes it.

@@ -11,7 +11,7 @@ use crate::atomic::ATOMICS;
 use crate::factor::Factor;
 use crate::guarantees::Defaults;
 use crate::jobs::Progress;
-use crate::keyspace::{Creation, Dropping, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Purge};
+use crate::keyspace::{Creation, Dropping, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Purge, REDIS};
 use crate::order::Order;
 use crate::recovery::{RECOVERY, Recovery};
 use crate::trace::{Trace, Tracing};
@@ -49,6 +49,7 @@ pub const FEATURES: &[&str] = &[
     MAINTENANCE,
     PARTIAL_SCANS,
     RECOVERY,
+    REDIS,
     REPLICATION,
     SCANS,
 ];

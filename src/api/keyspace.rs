@@ -1,8 +1,10 @@
 //! Keyspaces: key prefixes with their own conflict strategy and defaults.
 
 mod changes;
+mod databases;
 
 pub use changes::{Alteration, Dropping, KEYSPACE_CHANGES, Purge};
+pub use databases::REDIS;
 
 use crate::Level;
 use quorate_strategies::{Choice, Conflict, NodeId};
@@ -166,6 +168,7 @@ impl Keyspace {
                 && self.linearizable
                 && it.prefix == self.prefix
                 && it.ttl_ms == self.ttl_ms
+                && it.redis_databases() == self.redis_databases()
         };
         if existing.iter().any(|it| it == self || is_same_lock(it)) {
             return Ok(true);
@@ -174,7 +177,9 @@ impl Keyspace {
             outer.linearizable && !inner.linearizable && outer.matches(inner.prefix.as_bytes())
         };
         for other in existing {
-            let why = if other.name == self.name || other.prefix == self.prefix {
+            let why = if other.redis_databases().and(self.redis_databases()).is_some() {
+                "a cluster has one keyspace of Redis databases"
+            } else if other.name == self.name || other.prefix == self.prefix {
                 "names and prefixes are unique; see `quorate keyspace alter` and `drop`"
             } else if is_inside(self, other) || is_inside(other, self) {
                 "all keys under a linearizable prefix are linearizable"

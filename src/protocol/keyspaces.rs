@@ -109,6 +109,10 @@ impl Keyspaces {
         self.fence = fence;
     }
 
+    pub fn of_redis(&self) -> Option<&Keyspace> {
+        self.active.iter().map(|it| &it.0).find(|it| it.redis_databases().is_some())
+    }
+
     /// The prefixes of linearizable keys.
     pub fn locks(&self) -> &[String] {
         &self.locks

@@ -111,6 +111,8 @@ mod wheel;
 
 pub use branch::Branch;
 pub use clock::next_actor;
+#[doc(hidden)]
+pub use coordinator::{Preparation, apply_atomic};
 pub use delays::{DelayHistogram, Delays};
 pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
 pub use node::Node;

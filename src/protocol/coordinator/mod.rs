@@ -65,9 +65,11 @@ use purpose::Purpose;
 use read::Read;
 use recorder::Recorder;
 use register::Action;
+pub use register::apply_atomic;
 pub(crate) use request::sets_expiry;
 use scan::Scan;
 use stand_ins::StandIns;
+pub use turns::Preparation;
 use turns::Turns;
 use write::Write;
 

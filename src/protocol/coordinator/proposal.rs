@@ -49,6 +49,7 @@ use crate::step_context::{OWN_TAG, StepContext};
 use crate::storage::SYSTEM_PREFIX;
 use bytes::Bytes;
 use phase::{Ending, Latest, Phase, Round};
+use quorate_api::atomic::program::Program;
 use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -113,6 +114,8 @@ struct CurrentAttempt {
     refused: Set,
     /// Whether an owner has promised a higher ballot to another coordinator.
     is_contended: bool,
+    /// Whether the round waits for the shell to prepare its program.
+    is_held: bool,
 }
 
 /// The timeout of an operation that names none.
@@ -371,13 +374,32 @@ impl Proposal {
         self.send(ctx, id, behind, accept);
     }
 
-    /// A majority has promised. Applies its own command to the current value.
-    pub fn open_round(&mut self, ctx: &mut StepContext) -> Option<(Register, Reply)> {
-        let Phase::Preparing { latest, .. } = &self.phase else { return None };
+    /// A majority has promised. Applies its own command to the current value. Without a reply,
+    /// the round is held until [`Self::release`].
+    pub fn open_round(&mut self, ctx: &mut StepContext) -> Option<(Register, Option<Reply>)> {
+        let (Phase::Preparing { latest, .. }, false) = (&self.phase, self.current.is_held) else {
+            return None;
+        };
         let round = new_version(ctx);
         let mut register = Register::new(ctx, self.key(), latest.record.as_ref(), round);
         let reply = self.command.run(ctx, &mut register);
+        if reply.is_none() {
+            (self.current.is_held, self.next_attempt_us) = (true, self.ends_us);
+        }
         Some((register, reply))
+    }
+
+    pub fn program(&self) -> Option<&Program> {
+        self.command.program()
+    }
+
+    /// Lets a held round go on. Returns when `sweep` must be called, or None if it is too late.
+    pub fn release(&mut self, ctx: &StepContext) -> Option<u64> {
+        let now_us = ctx.now.mono_us;
+        (std::mem::take(&mut self.current.is_held) && now_us < self.ends_us).then(|| {
+            self.next_attempt_us = self.next_attempt_us.min(now_us + self.patience_us);
+            self.next_attempt_us
+        })
     }
 
     /// Applies its command in the round of another proposal, if it may. The round of a get takes no
@@ -391,7 +413,7 @@ impl Proposal {
         let has_room = !self.is_write() || takes_writes && register.written_bytes < ROUND_BYTES;
         let is_open = self.shares() && ctx.now.mono_us < self.deadline_us;
         (is_open && (has_room || self.command.maybe_done()))
-            .then(|| self.command.run(ctx, register))
+            .then(|| self.command.run(ctx, register))?
     }
 
     /// Asks the owners to accept the result of the round.

@@ -14,6 +14,7 @@ mod atomic;
 mod command;
 mod number;
 
+pub use atomic::apply_atomic;
 pub use command::{Action, Command};
 
 use crate::acceptor::{self, VERSION_BYTES};
@@ -21,6 +22,7 @@ use crate::readiness::CLOCK_AHEAD;
 use crate::step_context::StepContext;
 use bytes::{BufMut, Bytes, BytesMut};
 use quorate_api::Failure;
+use quorate_api::atomic::program::Held;
 use quorate_strategies::conflict::{Answer, Payload, Record, Shown, Sibling, Version};
 
 pub struct Register {
@@ -86,14 +88,13 @@ impl Register {
         Ok(())
     }
 
-    fn default_expiry(&self, ctx: &StepContext) -> Option<u64> {
-        self.default_ttl_ms.map(|ms| ctx.wall_ms().saturating_add(ms))
-    }
-
-    /// Other bytes with the metadata of the present value, or with that of a new one.
-    fn edited(&self, ctx: &StepContext, value: Bytes) -> Payload {
-        let new = || Payload { expires_at_ms: self.default_expiry(ctx), ..Payload::default() };
-        Payload { value, ..self.value.clone().unwrap_or_else(new) }
+    pub fn held(&self, ctx: &StepContext) -> Held {
+        let mut held = Held::default();
+        (held.value, held.version) = (self.value.clone(), self.version.clone());
+        (held.now_us, held.fastest_ms) = (ctx.now.wall_us, ctx.wall_ms());
+        held.default_ttl_ms = self.default_ttl_ms;
+        held.value_bytes = ctx.settings.limits.value_bytes;
+        held
     }
 
     fn bytes(&self) -> Option<&[u8]> {

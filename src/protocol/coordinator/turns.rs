@@ -9,20 +9,37 @@
 //! Ballots follow the clock, so a busy node would overtake every rival with its next round. To be
 //! fair, a round that directly follows a won one takes only the next ballot number, and gives way
 //! to any rival that has begun since.
+//!
+//! A program may be too slow for the event loop. Its round is then held between the two phases,
+//! while the shell computes its result and those of the programs that would ride with it. So it
+//! competes with other writes as they do with each other, and cannot starve.
 
 use super::proposal::Chosen;
 use super::{Coordinator, Pending, Proposal};
 use crate::step_context::StepContext;
 use bytes::Bytes;
 use quorate_api::RequestId;
+use quorate_api::atomic::program::{Held, Program};
 use std::collections::{BTreeMap, VecDeque};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The most riders from each queue.
 const RIDERS: usize = 256;
 
+/// Programs that the shell must prepare, before it calls [`crate::Node::prepared`] with `round`.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Preparation {
+    pub round: RequestId,
+    pub held: Held,
+    /// Each will see what the one before has left. All but the first are optional.
+    pub programs: Vec<Program>,
+}
+
 #[derive(Default)]
 pub(super) struct Turns {
+    preparations: Vec<Preparation>,
     /// The keys with a proposal in progress.
     waiting: BTreeMap<Bytes, Waiting>,
     /// The latest rounds that this node has won, by one byte of the key's hash.
@@ -84,6 +101,7 @@ impl Coordinator {
     pub(super) fn decide(&mut self, ctx: &mut StepContext, id: RequestId) {
         let Some(Pending::Proposal(leader)) = self.pending.get_mut(id) else { return };
         let Some((mut register, reply)) = leader.open_round(ctx) else { return };
+        let Some(reply) = reply else { return self.hold(id, register.held(ctx)) };
         let (takes_writes, mut riders) = (leader.is_write(), Vec::new());
         if let Some(waiting) = self.turns.waiting.get(leader.key()).filter(|_| leader.shares()) {
             // A rider only moves forward in its queue, so it is also in all later rounds.
@@ -98,6 +116,32 @@ impl Coordinator {
                 leader.propose(ctx, id, register, reply, riders);
             }
         });
+    }
+
+    fn hold(&mut self, round: RequestId, held: Held) {
+        let Some(key) = self.pending.get_mut(round).and_then(|it| it.key()) else { return };
+        let riders = self.turns.waiting.get(key).into_iter().flat_map(|it| &it.writes);
+        let mut programs = Vec::new();
+        for id in [&round].into_iter().chain(riders.take(RIDERS)) {
+            if let Some(Pending::Proposal(it)) = self.pending.get_mut(*id) {
+                let Some(program) = it.program() else { break };
+                programs.push(program.clone());
+            }
+        }
+        self.turns.preparations.push(Preparation { round, held, programs });
+    }
+
+    pub fn take_preparations(&mut self) -> Vec<Preparation> {
+        std::mem::take(&mut self.turns.preparations)
+    }
+
+    pub fn prepared(&mut self, ctx: &mut StepContext, round: RequestId) {
+        if let Some(Pending::Proposal(leader)) = self.pending.get_mut(round)
+            && let Some(at_us) = leader.release(ctx)
+        {
+            self.wheel.insert(round, at_us);
+            self.decide(ctx, round);
+        }
     }
 
     /// The proposal that had the turn has ended. Answers its riders, and begins the next one.

@@ -17,6 +17,11 @@ fn unknown(name: &str, all: &[Keyspace]) -> Failure {
 fn check(view: &View, old: &Keyspace, new: &Keyspace, others: &[Keyspace]) -> Result<(), String> {
     let settings = view.settings;
     new.check(settings.replication.n, &settings.conflict).map_err(|it| it.to_string())?;
+    if new.redis_databases() != old.redis_databases() {
+        return Err("the names `redis:0-15` and `redis:1-15` decide what Redis clients see, so \
+                    no keyspace is renamed to or from them"
+            .to_string());
+    }
     new.exists_in(others)?;
     let mut between = old.clone();
     between.r = new.r;

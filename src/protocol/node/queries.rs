@@ -247,6 +247,12 @@ impl Node {
         self.keyspaces.protocol(key).resolver()
     }
 
+    /// The keyspace of the numbered Redis databases.
+    #[doc(hidden)]
+    pub fn redis_keyspace(&self) -> Option<&quorate_api::keyspace::Keyspace> {
+        self.keyspaces.of_redis()
+    }
+
     /// Whether the prefix of a new keyspace is fenced.
     pub fn is_creating_keyspace(&self) -> bool {
         self.epochs.fenced().is_some_and(|it| !it.drops)

@@ -116,9 +116,12 @@ impl Node {
     /// `suits_paxos`, each save of a linearizable key is followed by one for which
     /// [`crate::storage::needs_sync`] holds. Both belong in one commit. Call it after
     /// [`Node::negotiate`].
-    pub fn declare_keyspaces(&mut self, mut keyspaces: Vec<Keyspace>, suits_paxos: bool) {
+    pub fn declare_keyspaces(&mut self, keyspaces: Vec<Keyspace>, suits_paxos: bool) {
         let existing = self.shared_settings().all_keyspaces();
-        keyspaces.retain(|it| it.exists_in(&existing) != Ok(true) && !self.epochs.has_retired(it));
+        let is_new =
+            |it: &Keyspace| it.exists_in(&existing) != Ok(true) && !self.epochs.has_retired(it);
+        let added = keyspaces.into_iter().filter(is_new).map(Keyspace::sparing_database_zero);
+        let keyspaces = Vec::from_iter(added.filter(is_new));
         self.epochs.declare_keyspaces(self.time.stepped_us(), &keyspaces);
         self.keyspaces.must_ask_for_sync = !suits_paxos;
         self.keyspaces.declare(keyspaces);

@@ -10,21 +10,47 @@ use crate::peer_clocks::Sender;
 use crate::purge::PURGE;
 use crate::storage::SYSTEM_PREFIX;
 use crate::summary::SUMMARY;
-use crate::{ClientTag, Effect, Input, Node, Now, Timer};
+use crate::{ClientTag, Effect, Input, Node, Now, Preparation, Timer};
 use quorate_api::keyspace::Keyspace;
-use quorate_api::{Failure, Operation, Reply, Request};
+use quorate_api::{Failure, Operation, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
+
+trait Handle: FnOnce(&mut Node, &mut Vec<Effect>) {}
+
+impl<F: FnOnce(&mut Node, &mut Vec<Effect>)> Handle for F {}
 
 impl Node {
     /// Handles one input. Adds the resulting effects to `out`, in order.
     pub fn step(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
-        let Some(mut audit) = self.audit.take() else { return self.run(now, input, out) };
-        let position = |it: &Node| (it.epoch(), it.agreement().map_or(0, |it| it.revision));
-        let (before, first) = (position(self), out.len());
+        if let Some(audit) = &mut self.audit {
+            audit.input(&input);
+        }
         // A wrong count stays wrong, so not every step needs to pay for a recount.
         let recounts = matches!(input, Input::Timer(Timer::Judge));
-        audit.input(&input);
-        self.run(now, input, out);
+        self.audited(now, recounts, out, |it, out| it.handle(now, input, out));
+    }
+
+    /// The programs whose rounds wait for the shell. It must call this after its steps.
+    #[doc(hidden)]
+    pub fn take_preparations(&mut self) -> Vec<Preparation> {
+        self.coordinator.take_preparations()
+    }
+
+    /// Like a step: the shell has finished a [`Preparation`], or given it up.
+    #[doc(hidden)]
+    pub fn prepared(&mut self, now: Now, round: RequestId, out: &mut Vec<Effect>) {
+        self.audited(now, false, out, |it, out| {
+            let (coordinator, _, mut ctx) = it.split(now, out);
+            coordinator.prepared(&mut ctx, round);
+        });
+    }
+
+    #[inline]
+    fn audited(&mut self, now: Now, recounts: bool, out: &mut Vec<Effect>, handle: impl Handle) {
+        let Some(mut audit) = self.audit.take() else { return self.run(now, out, handle) };
+        let position = |it: &Node| (it.epoch(), it.agreement().map_or(0, |it| it.revision));
+        let (before, first) = (position(self), out.len());
+        self.run(now, out, handle);
         audit.effects(&self.keyspaces, &out[first..]);
         audit.moved(before, position(self), &out[first..]);
         if recounts {
@@ -34,7 +60,7 @@ impl Node {
         self.audit = Some(audit);
     }
 
-    fn run(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
+    fn run(&mut self, now: Now, out: &mut Vec<Effect>, handle: impl Handle) {
         self.time.notice_suspension(now, self.membership.judge_due_us());
         let jump = self.time.advance(now);
         if let Some(frozen_us) = jump.frozen_us {
@@ -43,7 +69,7 @@ impl Node {
         if jump.needs_comparison {
             self.time.compare_wall_clocks(now, &self.settings, &mut self.peer_clocks);
         }
-        self.handle(now, input, out);
+        handle(self, out);
         self.finish_step(now, out);
     }
 

@@ -59,6 +59,7 @@ features! {
     Scrub "a periodic scrub",
     Budget "a small background budget",
     Placing "a placement computed ahead",
+    Programs "a program prepared on another thread",
     Refinement "a deeper Merkle tree",
     Ranges "key ranges",
     BoundedScan "a scan between two keys",

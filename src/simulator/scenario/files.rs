@@ -16,8 +16,8 @@ pub(super) const RATE: &str = "1 to 100000000";
 pub(super) const SCRUB: &str = "the interval of the periodic scrub: whole seconds, such as 5s";
 pub(super) const READ_REPAIR: &str = "blocking, background or none";
 /// The names that [`Setup::files`] reads, beside the numbered ones.
-pub(super) const NAMES: [&str; 6] =
-    ["found", "placing", "background_kib_per_s", "scrub", "selection", "read_repair"];
+pub(super) const NAMES: [&str; 7] =
+    ["found", "placing", "programs", "background_kib_per_s", "scrub", "selection", "read_repair"];
 const EDIT: &str = "allowed: a node, a time, and one of `r=LEVEL`, `w=LEVEL`, `sync=interval`, \
                     `sync=never` or `keyspace PREFIX …`, as in \"n1 3s w=all\"";
 
@@ -59,10 +59,11 @@ impl Setup {
                 ("found", "auto") => files.found = Some(Found::Auto),
                 ("found", "never") => files.found = Some(Found::Never),
                 ("found", _) => return Err(bad(format!("allowed: {FOUND}"))),
-                ("placing", _) => {
+                ("placing" | "programs", _) => {
                     let delay =
                         value.parse().map_err(|_| bad(format!("allowed: {}", Delay::ALLOWED)));
-                    files.placing = Some(delay?);
+                    *if name == "placing" { &mut files.placing } else { &mut files.programs } =
+                        Some(delay?);
                 }
                 ("background_kib_per_s", _) => {
                     let rate = value.parse().ok().filter(|it| (1..=100_000_000).contains(it));

@@ -64,6 +64,7 @@ pub const NAMES: &[(&str, &str)] = &[
     ("background_kib_per_s", files::RATE),
     ("scrub", files::SCRUB),
     ("placing", Delay::ALLOWED),
+    ("programs", Delay::ALLOWED),
     ("clock_check", "on or off"),
     ("stagger", "on or off"),
     ("record_bytes", "the size of the largest record: 100 to 1000000"),

@@ -49,6 +49,19 @@ fn contend(world: &mut World, request: &Request, count: u64) -> Vec<(NodeId, Rep
 }
 
 #[test]
+fn slow_programs_count_once_beside_quick_increments_and_none_starves() {
+    for preparation in ["constant(100us)", "exponential(3ms)"] {
+        let mut world = world("exponential(1ms)");
+        world.files.programs = Some(preparation.parse().unwrap());
+        let applied = contend(&mut world, &add(), 4_000);
+        let sum = |it: &Report| String::from_utf8_lossy(it.value.as_ref().unwrap()).parse::<u64>();
+        let mut sums = Vec::from_iter(applied.iter().map(|it| sum(&it.1).unwrap()));
+        sums.sort_unstable();
+        assert!(sums.into_iter().eq(1..=4_000) && world.preparations > 100, "{preparation}");
+    }
+}
+
+#[test]
 fn contended_increments_count_once_and_every_node_gets_its_share() {
     for delay in ["constant(200us)", "exponential(1ms)", "uniform(2ms, 8ms)"] {
         let applied = contend(&mut world(delay), &add(), 10_000);

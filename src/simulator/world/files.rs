@@ -18,6 +18,8 @@ pub(crate) struct Files {
     pub orders: Vec<Planned>,
     /// How long another thread needs for a placement. None: nodes compute it when they need it.
     pub placing: Option<quorate_faults::Delay>,
+    /// How long another thread needs for a program. None: atomic operations stay as they are.
+    pub programs: Option<quorate_faults::Delay>,
     pub extras: quorate_config::ClusterExtras,
 }
 

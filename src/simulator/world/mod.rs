@@ -7,6 +7,7 @@ mod founding;
 mod keyspaces;
 mod orders;
 mod pending;
+mod programs;
 mod step;
 mod topology;
 
@@ -91,6 +92,8 @@ pub(super) enum ProcessEvent {
     Seek,
     /// Another thread has computed a placement.
     Placed(Box<quorate_protocol::Placed>),
+    /// Another thread has computed the results of programs.
+    Prepared(Box<quorate_protocol::Preparation>),
     Timer(Timer),
 }
 
@@ -133,6 +136,8 @@ struct Client {
 pub struct World {
     config: Config,
     extras: ClusterExtras,
+    /// How often a round has waited for its programs.
+    pub(crate) preparations: u64,
     pub(crate) files: Files,
     /// An empty founder has heard no member in time, or only an outdated one.
     pub(crate) may_have_forked: bool,
@@ -189,6 +194,7 @@ impl World {
     pub(crate) fn with_files(files: Files, config: Config, log: Log) -> Result<World, BadSettings> {
         let mut world = World::stopped(config, log)?;
         (world.extras, world.files.placing) = (files.extras.clone(), files.placing);
+        world.files.programs = files.programs;
         let members = world.config.members.into();
         for node in world.ids().take(members).collect::<Vec<_>>() {
             world.boot(node).expect("settings were checked and an empty disk opens");
@@ -250,6 +256,7 @@ impl World {
             late_until_us: 0,
             config,
             extras: ClusterExtras::default(),
+            preparations: 0,
         })
     }
 

@@ -57,6 +57,7 @@ impl World {
             }
             ProcessEvent::CreateKeyspace(_) => format!("{node} is asked to create a keyspace"),
             ProcessEvent::Order(order) => format!("{node} is told: {order}"),
+            ProcessEvent::Prepared(_) => format!("{node} has computed the results of programs"),
             ProcessEvent::Placed(_) => format!("{node} has computed a placement"),
             ProcessEvent::Seek => format!("{node} looks for its cluster"),
             ProcessEvent::Space => format!("{node} looks at its free space"),

@@ -36,6 +36,7 @@ impl World {
         }
         match event {
             ProcessEvent::Request { tag, request } => {
+                let request = self.as_program(node, tag, request);
                 self.step(node, Input::Client { tag, request });
             }
             ProcessEvent::Loaded { ticket, key } => {
@@ -68,6 +69,7 @@ impl World {
                 let now = clock::read(clock, self.now_us);
                 process.iter_mut().for_each(|it| it.node.placed(now, (*placed).clone()));
             }
+            ProcessEvent::Prepared(preparation) => self.prepared(node, &preparation),
             ProcessEvent::Seek => self.seek(node),
             ProcessEvent::Committed => self.committed(node),
             ProcessEvent::Synced => self.synced(node),
@@ -125,6 +127,7 @@ impl World {
                 let at_us = self.now_us + delay.sample(MessageKind::Read, &mut self.random);
                 self.schedule(at_us, node, ProcessEvent::Placed(placing.run().into()));
             }
+            self.begin_preparations(node);
             self.stats.steps += 1;
             self.apply(node, &mut effects);
             self.effects = effects;

@@ -12,13 +12,14 @@
 //! A round replaces its coordinator's entry in the list. So a command that may be done must take
 //! part in every later round of its node that can write, until it has its reply.
 
-use super::{Register, number};
+use super::{Register, atomic, number};
 use crate::Branch;
 use crate::acceptor::{self, VERSION_BYTES};
 use crate::coordinator::request::no_set;
 use crate::step_context::StepContext;
 use bytes::Bytes;
-use quorate_api::atomic::{Atomic, Condition, Update};
+use quorate_api::atomic::program::Program;
+use quorate_api::atomic::{Atomic, Update};
 use quorate_api::room::change_bytes;
 use quorate_api::{Failure, Reply};
 use quorate_strategies::conflict::{Change, Payload};
@@ -60,7 +61,7 @@ impl Command {
     pub fn is_delete(&self) -> bool {
         match &self.action {
             Action::Change(Change::Delete) | Action::Restore { value: None, .. } => true,
-            Action::Atomic(atomic) => atomic.update == Update::Delete,
+            Action::Atomic(atomic) => atomic.only_deletes(),
             _ => false,
         }
     }
@@ -68,12 +69,14 @@ impl Command {
     /// Whether it is a write that a read can often answer.
     pub fn is_often_skipped(&self) -> bool {
         match &self.action {
-            Action::Atomic(atomic) => {
-                atomic.condition != Condition::Always
-                    || matches!(atomic.update, Update::Delete | Update::Expire(_))
-            }
+            Action::Atomic(atomic) => atomic.is_often_skipped(),
             _ => self.expected.as_ref().is_some_and(Bytes::is_empty),
         }
+    }
+
+    pub fn program(&self) -> Option<&Program> {
+        let Action::Atomic(atomic) = &self.action else { return None };
+        if let Update::Program(program) = &atomic.update { Some(program) } else { None }
     }
 
     pub fn maybe_done(&self) -> bool {
@@ -92,18 +95,19 @@ impl Command {
 
     /// The reply, if it would leave the register unchanged.
     pub fn read(&self, ctx: &mut StepContext, mut register: Register) -> Option<Reply> {
-        let (reply, _) = self.apply(ctx, &mut register);
+        let (reply, _) = self.apply(ctx, &mut register)?;
         (!register.is_changed()).then_some(reply)
     }
 
-    /// Takes part in a round. The reply holds once the round's value is chosen.
-    pub fn run(&mut self, ctx: &mut StepContext, register: &mut Register) -> Reply {
+    /// Takes part in a round. The reply holds once the round's value is chosen. None: it was not
+    /// done so far, and its program is not prepared for this value.
+    pub fn run(&mut self, ctx: &mut StepContext, register: &mut Register) -> Option<Reply> {
         let versions = acceptor::versions(&register.base);
         let has = |version: &[u8]| versions.chunks(VERSION_BYTES).any(|one| one == version);
         if let Some((_, reply)) = self.rounds.iter().find(|it| has(&it.0)).cloned() {
             ctx.reached(Branch::FinishedByOther);
             self.rounds.push((register.round.clone(), reply.clone()));
-            return reply;
+            return Some(reply);
         }
         self.is_forgotten |= self.maybe_done()
             && acceptor::has_forgotten(&register.base)
@@ -111,34 +115,34 @@ impl Command {
         if self.is_forgotten {
             ctx.reached(Branch::ForgottenVersion);
             let reason = "many later writes came before the outcome was known".to_string();
-            return Reply::Failed(Failure::Refused {
-                acks: 0,
-                needed: 0,
-                reason,
-                maybe_done: true,
-            });
+            let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: true };
+            return Some(Reply::Failed(failure));
         }
         self.versions_before = versions.to_vec();
         register.overrules |= self.maybe_done();
-        let (reply, has_written) = self.apply(ctx, register);
+        let (reply, has_written) = self.apply(ctx, register)?;
         if has_written {
             self.rounds.push((register.round.clone(), reply.clone()));
         }
-        reply
+        Some(reply)
     }
 
     /// The reply, and whether it has written anything but an expiry.
-    fn apply(&self, ctx: &mut StepContext, register: &mut Register) -> (Reply, bool) {
+    fn apply(&self, ctx: &mut StepContext, register: &mut Register) -> Option<(Reply, bool)> {
         let expired = match self.action {
             Action::Repair => Ok(()),
             _ => register.expire(ctx),
         };
         let writes = register.writes;
-        let reply = expired.and_then(|()| self.act(ctx, register)).unwrap_or_else(Reply::Failed);
-        (reply, register.writes > writes)
+        let reply = expired.and_then(|()| self.act(ctx, register)).transpose()?;
+        Some((reply.unwrap_or_else(Reply::Failed), register.writes > writes))
     }
 
-    fn act(&self, ctx: &mut StepContext, register: &mut Register) -> Result<Reply, Failure> {
+    fn act(
+        &self,
+        ctx: &mut StepContext,
+        register: &mut Register,
+    ) -> Result<Option<Reply>, Failure> {
         let holds = |expected: &Bytes| match expected.is_empty() {
             true => register.value.is_none(),
             false => *expected == register.version,
@@ -147,13 +151,20 @@ impl Command {
             return Err(Failure::OtherVersion { context: register.version.clone() });
         }
         match &self.action {
-            Action::Get | Action::Repair => return Ok(Reply::Read(register.answer())),
-            Action::Atomic(atomic) => return Ok(Reply::Read(register.update(ctx, atomic).pack())),
+            Action::Get | Action::Repair => return Ok(Some(Reply::Read(register.answer()))),
+            Action::Atomic(atomic) => {
+                let updated = atomic::apply_atomic(atomic, &register.held(ctx));
+                return Ok(updated.map(|it| {
+                    it.write.into_iter().for_each(|value| register.write(ctx, value));
+                    Reply::Read(it.report.pack())
+                }));
+            }
             Action::Change(Change::Set(_)) => return Err(no_set()),
             Action::Change(Change::Put(payload)) => register.write(ctx, Some(payload.clone())),
             Action::Change(Change::Delete) => register.write(ctx, None),
             Action::Change(Change::Increment(by)) => {
-                let sum = register.edited(ctx, number::increment(register.bytes(), *by)?.into());
+                let sum = number::increment(register.bytes(), *by)?;
+                let sum = atomic::edited(&register.held(ctx), sum.into());
                 register.write(ctx, Some(sum));
             }
             Action::Restore { version, value } if register.version.is_empty() => {
@@ -162,6 +173,6 @@ impl Command {
             }
             Action::Restore { .. } => {}
         }
-        Ok(Reply::Written { context: register.version.clone(), stand_ins: 0 })
+        Ok(Some(Reply::Written { context: register.version.clone(), stand_ins: 0 }))
     }
 }

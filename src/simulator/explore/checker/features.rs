@@ -96,6 +96,7 @@ impl Checker {
             (Scrub, world.files.extras.timing != Default::default()),
             (Budget, world.files.extras.limits.background_kib_per_s.is_some()),
             (Placing, world.files.placing.is_some() && world.moved_us > 0),
+            (Programs, world.preparations > 0),
             (Refinement, world.ids().filter_map(|id| world.node(id)).any(is_refined)),
             (Ranges, cluster.strategies.partitioning.build().is_ordered()),
             (Selection, world.files.extras.strategies != Default::default()),

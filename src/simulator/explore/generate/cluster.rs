@@ -134,6 +134,9 @@ impl Generator {
         if self.chance(40) {
             set("placing", self.pick(&["constant(1ms)", "uniform(1ms, 300ms)"]));
         }
+        if let Some(delay) = ["constant(100us)", "exponential(20ms)"].get(seed as usize % 3) {
+            set("programs", delay);
+        }
     }
 
     fn conflict(&mut self, shape: &ScenarioOptions, n: usize, set: &mut impl FnMut(&str, &str)) {
