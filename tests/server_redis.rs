@@ -1,5 +1,7 @@
 //! The Redis port of running nodes, through a plain socket.
 
+mod programs;
+
 use crate::common::{Cluster, free_address_with, free_addresses, until};
 use rustix::process::Signal;
 use std::fs;
@@ -108,9 +110,12 @@ fn each_keyspace_serves_its_commands_in_pipeline_order() {
         GETEX l:k EXAT 9999999999 => a; EXPIRETIME l:k => :9999999999; DELIFEQ l:k b => :0
         GETDEL l:k => a; INCR l:k => :1; EXPIRE l:k -1 => :1; EXISTS l:k => :0
         INCRBY c:k 5 => :5; DECR c:k => :4; GET c:k => 4; DEL c:k => :1; INCR c:k => :1
+        SET l:k a => +OK; DELEX l:k IFEQ b => :0; DELEX l:k IFNE a => :0; DELEX l:k IFNE b => :1
+        SET l:k a => +OK; DELEX l:k IFEQ a => :1; SET x 1 => +OK; DELEX x => :1
         MSET a 1 c:k 1 => -WRONGTYPE…; EXISTS a => :0; SCARD c:k => -WRONGTYPE…
         SREM s:k a => :0; SADD s:k b a a => :2; SADD s:k a c => :1; SREM s:k b x => :1
         SMEMBERS s:k => [a c]; SISMEMBER s:k c => :1; SCARD s:k => :2; TYPE s:k => +set
+        SSCAN s:k 0 MATCH c* => [0 [c]]; SMISMEMBER s:k c b => [:1 :0]
         GET s:k => -WRONGTYPE…; MGET s:k => [$-1]; SCAN 0 TYPE set => [0 [s:k]]
         SADD g:k a => :1; SREM g:k a => -ERR…; FLUSHALL => -UNCERTAIN…; KEYS * => [g:k]
         QUORATE.LEVEL one all => +OK; INCR l:k => :1; KEYS l* => [l:k]; SET k v => +OK
@@ -158,8 +163,8 @@ fn refused_commands_change_nothing_and_say_what_helps() {
     let (_cluster, ports) = start(1, "engine: lsm");
     let mut client = Client::new(ports[0]);
     client.expect(
-        "MULTI => -ERR MULTI is not supported…; SET k v => -ERR MULTI…; EXEC => -EXECABORT…
-        EVAL a 0 => -ERR scripts…; HSET k a b => -ERR unknown command 'HSET'…
+        "MULTI => +OK; SET k v => -ERR this command needs a linearizable key…; EXEC => -EXECABORT…
+        EVAL a 1 k => -ERR this command needs…; LPUSH k a => -ERR unknown command 'LPUSH'…
         MSET k v '' v => -ERR the key has 0 bytes…; MSET k v a => -ERR wrong number…",
     );
     for (bad, first) in [
@@ -175,24 +180,24 @@ fn refused_commands_change_nothing_and_say_what_helps() {
         assert_eq!(other.reply(), "closed");
     }
     client.expect("DBSIZE => :0");
-    for command in ["INCR hits:home", "SETNX \"-it's $HOME\" a", "SADD hits/a b"] {
-        let error = client.ask(command);
-        let advice = error.split('`').nth(1).unwrap().replacen("quorate", "\"$0\"", 1);
+    client.expect("SET login:1 x => +OK");
+    let mut early = Client::new(ports[0]);
+    early.expect(
+        "SELECT 1 => -ERR DB index is out of range…; FLUSHDB => -ERR SELECT has failed…
+        GET login:1 => -ERR SELECT has failed…; PING => +PONG",
+    );
+    let error = client.ask("EXPIRE login:1 60");
+    let advice = error.split('`').nth(1).unwrap().replacen("quorate", "\"$0\"", 1);
+    for _ in 0..2 {
         let ran = Command::new("sh").args(["-c", &advice, env!("CARGO_BIN_EXE_quorate")]).output();
         assert!(ran.unwrap().status.success(), "{error}");
-        assert_eq!(client.ask(command), ":1");
     }
-    client.expect("SET session:1 x => +OK");
-    let error = client.ask("EXPIRE session:1 60");
-    assert!(error.contains("must be unused") && error.contains("`SET key value EX"), "{error}");
-    client.expect("SET session:1 x EX 60 => +OK");
-}
-
-#[test]
-fn a_wholly_linearizable_cluster_says_that_sets_need_another() {
-    let (_cluster, ports) = start(1, "keyspaces: [{name: all, prefix: '', linearizable: true}]");
-    let error = Client::new(ports[0]).ask("SADD s 1");
-    assert!(error.contains("start a new cluster without `--linearizable`"), "{error}");
+    assert!(!client.ask("INCR hits").contains('`'));
+    early.expect("INCR hits => :1; SADD s a => :1; EXPIRE s 60 => :1; GET login:1 => $-1");
+    client.expect(
+        "KEYS * => [login:1]; FLUSHDB => +OK; DBSIZE => :0; SELECT 1 => +OK; DBSIZE => :2
+        SELECT 0 => +OK; FLUSHALL => +OK; SELECT 1 => +OK; DBSIZE => :0",
+    );
 }
 
 #[test]

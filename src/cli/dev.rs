@@ -30,7 +30,9 @@ pub struct Args {
     /// Redis port of the first node [default: 6379, or else 200 above --port]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..=65_000))]
     redis_port: Option<u16>,
-    /// Make all keys linearizable, so that INCR, SET NX and EXPIRE work on any key
+    #[command(flatten)]
+    redis: super::redis::Flags,
+    /// Make all keys linearizable
     #[arg(long)]
     linearizable: bool,
     /// Change a setting of all nodes, e.g. cluster.strategies.conflict=vector_clock
@@ -158,6 +160,7 @@ impl Args {
         if self.linearizable {
             sources.overrides.push(Override::new("cluster.replication.linearizable", vec![""]));
         }
+        sources.overrides.extend(self.redis.overrides());
         sources.overrides.extend(self.set.iter().cloned());
         sources
     }

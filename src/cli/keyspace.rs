@@ -107,7 +107,7 @@ fn create(args: Create) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn refused(access: &ClusterArgs, why: &str) -> anyhow::Result<ExitCode> {
+pub(super) fn refused(access: &ClusterArgs, why: &str) -> anyhow::Result<ExitCode> {
     if access.json {
         print_json(&json!({ "error": why }))?;
     }

@@ -58,6 +58,7 @@ mod plan;
 mod plot;
 mod put;
 mod recover;
+mod redis;
 mod redis_port;
 mod replace;
 mod replay;
@@ -130,6 +131,7 @@ enum Command {
     Restore(data::restore::Args),
     Set(set::Args),
     Keyspace(keyspace::Args),
+    Redis(redis::Args),
     Engine(engine::Args),
     Agent(agent::Args),
     Completions(completions::Args),
@@ -153,6 +155,7 @@ impl Cli {
             Command::Restore(args) => data::restore::run(args),
             Command::Set(args) => set::run(args),
             Command::Keyspace(args) => keyspace::run(args),
+            Command::Redis(args) => redis::run(args),
             Command::Status(args) => status::run(args),
             Command::Slow(args) => traces::run(args),
             Command::Cluster(args) => cluster::run(args),

@@ -49,8 +49,8 @@ use schemars::JsonSchema;
 pub use security::{Tls, TlsMode};
 use serde::{Deserialize, Serialize};
 pub use setup::{
-    ClusterExtras, Found, LimitsExtras, NodeExtras, NodeSetup, ReplicationExtras, StrategiesExtras,
-    TimingExtras,
+    ClusterExtras, Found, LimitsExtras, NodeExtras, NodeSetup, Profile, RedisMulti,
+    ReplicationExtras, StrategiesExtras, TimingExtras,
 };
 pub use sources::{Override, Sources};
 use std::collections::BTreeMap;

@@ -2,6 +2,7 @@
 
 use crate::NodeConfig;
 use quorate_api::guarantees::ReadRepair;
+use quorate_api::keyspace::Keyspace;
 use quorate_schema::{Extended, OutOfRange};
 use quorate_strategies::{Choice, Selection};
 use schemars::JsonSchema;
@@ -38,6 +39,16 @@ impl NodeExtras {
     pub fn check(&self) -> Result<(), OutOfRange> {
         quorate_schema::check(self)
     }
+
+    /// Adds the keyspace that `cluster.profile` stands for, unless it is there.
+    #[doc(hidden)]
+    pub fn apply_profile(&self, config: &mut NodeConfig) {
+        let keyspaces = &mut config.cluster.keyspaces;
+        let is_missing = keyspaces.iter().all(|it| it.redis_databases().is_none());
+        if self.cluster.profile == Some(Profile::Redis) && is_missing {
+            keyspaces.push(Keyspace::for_redis(true));
+        }
+    }
 }
 
 /// More fields of `cluster`, in node files and in experiments.
@@ -49,6 +60,37 @@ pub struct ClusterExtras {
     pub strategies: StrategiesExtras,
     pub timing: TimingExtras,
     pub limits: LimitsExtras,
+    /// With `redis`, a new cluster has 16 Redis databases whose keys are all linearizable. An
+    /// existing cluster gains databases 1 to 15, and database 0 keeps its keys.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub profile: Option<Profile>,
+    /// What becomes of a Redis `MULTI` block with several keys: `refuse`, or `batch`, which runs it
+    /// atomically for each key, but not across them.
+    #[serde(skip_serializing_if = "RedisMulti::refuses")]
+    #[schemars(extend("default" = "refuse"))]
+    pub redis_multi: RedisMulti,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Profile {
+    Redis,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RedisMulti {
+    #[default]
+    Refuse,
+    Batch,
+}
+
+impl RedisMulti {
+    fn refuses(&self) -> bool {
+        *self == RedisMulti::Refuse
+    }
 }
 
 /// More fields of `cluster.replication`.

@@ -99,6 +99,7 @@ impl Sources {
             malformed.line = malformed.line.filter(|_| self.plain_file().is_some());
             ConfigError::Parse { path: self.name(), malformed }
         })?;
+        setup.extras.apply_profile(&mut setup.base);
         let checked = setup.extras.check().and_then(|()| setup.base.check());
         checked.map_err(|it| self.invalid(it))?;
         if let Some(folder) = self.file.as_deref().and_then(Path::parent) {

@@ -147,6 +147,10 @@ impl Remote {
         self.authenticate(security, token)
     }
 
+    pub fn address(&self) -> Option<SocketAddr> {
+        self.address
+    }
+
     pub fn deny(&self, denied: Denied) -> Denied {
         note_denial(self.address, &denied);
         denied
@@ -218,6 +222,18 @@ impl Caller {
             let grants = all.users.get(name).into_iter().flat_map(|user| &user.grants);
             grants.filter(|it| it.role >= role).map(|it| it.prefix.clone()).collect()
         }))
+    }
+
+    /// For what is left out of a reply, not refused.
+    pub fn may(&self, role: Role, key: &[u8]) -> bool {
+        self.require(role, key).is_ok()
+    }
+
+    /// Checks and logs an admin's action on the keys with a prefix.
+    pub fn check_admin_of(&self, prefix: &[u8], action: fmt::Arguments) -> Result<(), Denied> {
+        let result = self.require(Role::Admin, prefix);
+        audit::note_action(self, action, result.is_ok());
+        result
     }
 
     pub fn check_key(&self, role: Role, key: &[u8]) -> Result<(), Denied> {

@@ -193,6 +193,12 @@ impl Driver {
             }
             Inbound::Redis(connection) => self.open_redis(connection),
             Inbound::RedisEvicted(id) => self.state.redis.evict(id),
+            Inbound::RedisWorked(ticket) => {
+                self.answer(Waiter::Redis(ticket), Reply::Read(Default::default()))
+            }
+            Inbound::Prepared(round) => {
+                self.node.prepared(self.now, round, &mut self.state.effects)
+            }
             Inbound::Shed(count) => self.state.sessions.shed(count - self.state.redis.shed(count)),
             Inbound::Peer { mut stream, frames, first, certified } => {
                 let place = self.peers.next_incoming();
@@ -440,6 +446,7 @@ impl Driver {
             self.handle(saved);
             self.carry_out();
         }
+        self.begin_preparations();
         self.state.loaded_bytes = 0;
         self.collect_steps();
         // While few requests come, the next round commits, unless something arrives before it. That
@@ -682,7 +689,7 @@ impl Driver {
         stats.bytes_by_peer = self.peers.bytes_by_peer();
         stats.sent.bytes = self.peers.sent_bytes;
         stats.sessions = self.state.sessions.len() as u64;
-        stats.redis = self.state.redis.stats.clone();
+        stats.redis = self.state.redis.shared.stats.clone();
         stats.waiting = self.state.waiting.len() as u64;
         stats.hot_keys = self.state.hot_keys.top();
         stats.slow_requests = self.state.slow_log.count;

@@ -43,6 +43,10 @@ pub enum Inbound {
     Redis(Box<crate::redis::Connection>),
     /// The Redis connection with this serial number has lost its slot.
     RedisEvicted(u64),
+    /// A worker has ended the program of a Redis command that needs no round.
+    RedisWorked(crate::redis::Ticket),
+    /// A worker has ended the programs for which a round is held.
+    Prepared(quorate_api::RequestId),
     /// So many sessions must end: the engine needs their file descriptors.
     Shed(usize),
     /// A peer has connected, to send messages.

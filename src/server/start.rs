@@ -161,7 +161,7 @@ pub fn run_with(
 /// # Errors
 /// As [`run_with`].
 pub fn run_setup(
-    config: NodeSetup,
+    mut config: NodeSetup,
     options: StartOptions,
     security: Arc<Security>,
     mut stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
@@ -169,6 +169,7 @@ pub fn run_setup(
     if !security.belongs_to(&config) {
         return Err(SecurityError::at("`security`", "loaded from another configuration").into());
     }
+    config.extras.apply_profile(&mut config.base);
     for it in config.warnings() {
         tracing::warn!("`{}` is {}; recommended: {}", it.field, it.found, it.allowed);
     }

@@ -34,7 +34,28 @@ FORMS = [
     "PEXPIRE key px conditions",
     "EXPIREAT key exat conditions",
     "PEXPIREAT key pxat conditions",
+    *["HSET key field_pairs", "SADD key fields"] * 3,
+    *[f"{name} key" for name in "HGETALL HKEYS HVALS HLEN SMEMBERS SCARD".split()],
+    *[f"{name} key field" for name in "HGET HEXISTS HSTRLEN SISMEMBER".split()],
+    *[f"{name} key fields" for name in "HDEL HMGET SREM SMISMEMBER".split()],
+    "HMSET key field_pairs",
+    "HSETNX key field value",
+    "HINCRBY key field integer",
+    "HINCRBYFLOAT float_hash field float",
+    "HSCAN key zero MATCH pattern",
+    "HSCAN key zero NOVALUES",
+    "SSCAN key zero MATCH pattern",
+    # With such counts, nothing is left to chance.
+    "SPOP key all_or_none",
+    "SRANDMEMBER key all_or_none",
 ]
+SCRIPTS = [
+    "return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))",
+    "local r = redis.pcall(ARGV[1], KEYS[1], unpack(ARGV, 2)) return {type(r), r}",
+]
+# The order of a collection, and the time, differ between the servers.
+SCRIPTED = "SET GET INCR INCRBY APPEND GETDEL STRLEN TYPE PERSIST EXPIRE HSET HGET HMGET HDEL"
+SCRIPTED += " HINCRBY HLEN SADD SREM SCARD SISMEMBER SMISMEMBER"
 EXPIRY = ["EX ex", "PX px", "EXAT exat", "PXAT pxat"]
 RARE = ["PING", "PING value", "ECHO value", "DBSIZE", "KEYS pattern", "FLUSHDB", "FLUSHALL SYNC"]
 NAMES = {form.split()[0] for form in FORMS + RARE}
@@ -50,9 +71,25 @@ class Commands:
 
     def next(self):
         name, *arguments = self.expand(self.pick(RARE if self.chance(0.04) else FORMS))
-        if self.chance(0.05):
+        if self.chance(0.05) and name.upper() not in ["SPOP", "SRANDMEMBER"]:
             arguments = self.pick([arguments[:-1], arguments[:1], [], [*arguments, "extra"]])
         return [name, *arguments]
+
+    def on_key(self, key):
+        """A command with the right number of arguments, whose reply is the same everywhere."""
+        name, _, *rest = self.expand(self.pick([it for it in FORMS if it.split()[0] in SCRIPTED.split()]))
+        return [name, key, *rest]
+
+    def program(self):
+        """The commands of a script call or of a block, on one key."""
+        key = self.key()
+        if self.chance(0.4):
+            name, _, *rest = self.on_key(key)
+            return [[self.pick(["EVAL"] * 5 + ["EVAL_RO"]), self.pick(SCRIPTS), 1, key, name, *rest]]
+        watch = [["WATCH", key], *[["SET", key, 1]] * self.chance(0.3)] * self.chance(0.3)
+        block = [self.on_key(key) for _ in range(self.pick([0, 1, 2, 6]))]
+        invalid = [["GET"]] * self.chance(0.05)
+        return [*watch, ["MULTI"], *block, *invalid, [self.pick(["EXEC"] * 9 + ["DISCARD"])]]
 
     def expand(self, form):
         words = []
@@ -69,6 +106,24 @@ class Commands:
 
     def float_key(self):
         return "float"
+
+    def float_hash(self):
+        return "floats"
+
+    def zero(self):
+        return 0
+
+    def all_or_none(self):
+        return self.pick([0, 99])
+
+    def field(self):
+        return self.pick(["", "a", "ab", 1, b"\xff,:"])
+
+    def fields(self):
+        return self.several(["field"], [1, 2, 5])
+
+    def field_pairs(self):
+        return self.several(["field value"], [1, 2, 5])
 
     def keys(self):
         return self.several(["key"], [1, 2, 5])

@@ -110,7 +110,7 @@ class Cluster(Servers):
 
     def probe(self, index):
         self.get(index, "/health/ready")
-        # A new cluster activates atomic updates a moment after it is ready.
+        # A new cluster activates its features a moment after it is ready.
         return "atomics" in json.loads(self.get(index, "/v1/status"))["features"]
 
     def get(self, index, path):

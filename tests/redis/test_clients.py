@@ -93,11 +93,11 @@ class Plaintext(unittest.TestCase):
 
     def test_redis_py_is_refused_without_effect(self):
         client = self.client()
-        with self.assertRaisesRegex(redis.ResponseError, "MULTI"):
+        with self.assertRaisesRegex(redis.ResponseError, "redis enable"):
             client.pipeline().set("refused", 1).execute()
-        with self.assertRaisesRegex(redis.ResponseError, "keyspace create"):
+        with self.assertRaisesRegex(redis.ResponseError, "redis enable"):
             client.set("refused", 1, nx=True)
-        with self.assertRaisesRegex(redis.ResponseError, "IFEQ"):
+        with self.assertRaisesRegex(redis.ResponseError, "redis enable"):
             client.eval("return redis.call('SET', KEYS[1], 1)", 1, "refused")
         self.assertIsNone(client.get("refused"))
 
@@ -109,12 +109,11 @@ class Plaintext(unittest.TestCase):
             pipeline.execute()
         self.assertEqual(client.mget("hits:z", "large", "after"), [b"1", None, b"1"])
 
-    def test_redis_py_lock_is_released_only_by_delifeq(self):
+    def test_redis_py_lock_in_a_keyspace(self):
         client = self.client()
-        lock = client.lock("atomic:lock")
-        self.assertTrue(lock.acquire(token="mine"))
-        self.assertRaises(redis.ResponseError, lock.release)
-        self.assertEqual(client.execute_command("DELIFEQ", "atomic:lock", "mine"), 1)
+        with client.lock("atomic:lock"):
+            self.assertEqual(self.client(1).exists("atomic:lock"), 1)
+        self.assertEqual(client.exists("atomic:lock"), 0)
 
     def test_redis_py_with_asyncio(self):
         async def count(port):

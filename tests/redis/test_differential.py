@@ -5,20 +5,35 @@ import reprlib
 import time
 import unittest
 
-from commands import KEYS, NAMES, Commands
+from commands import KEYS, MAX, MIN, NAMES, Commands
 from servers import PATIENT, SEED, Cluster, Valkey, until
 from wire import OK, Connection
 
-COMMANDS = int(os.environ.get("COMMANDS", 3000))
+COMMANDS = int(os.environ.get("COMMANDS", 12000))
 UNITS_PER_S = {"TTL": 1, "EXPIRETIME": 1, "PTTL": 1000, "PEXPIRETIME": 1000}
+PROGRAMS = {"MULTI", "EXEC", "DISCARD", "WATCH", "EVAL", "EVAL_RO"}
+UNORDERED = "KEYS HGETALL HKEYS HVALS SMEMBERS SPOP SRANDMEMBER".split()
 
 
 def agree(name, ours, theirs, lag_s):
     if name in UNITS_PER_S and all(kind == ":" and it >= 0 for kind, it in [ours, theirs]):
         # The servers set the deadline at different moments, read it at different ones, and round.
         return abs(ours[1] - theirs[1]) <= 2 * lag_s * UNITS_PER_S[name] + 2
-    if name == "KEYS" and ours[0] == theirs[0] == "*":
-        return sorted(ours[1]) == sorted(theirs[1])
+    if name in ["HSCAN", "SSCAN"] and ours[0] == theirs[0] == "*":
+        return ours[1][0] == theirs[1][0] and agree("KEYS", ours[1][1], theirs[1][1], lag_s)
+    if name in UNORDERED and ours[0] == theirs[0] and isinstance(ours[1], list):
+        width = 2 if name == "HGETALL" else 1
+        entries = [sorted(zip(*[iter(it)] * width)) for _, it in [ours, theirs]]
+        return entries[0] == entries[1] and len(ours[1]) == len(theirs[1])
+    if name.startswith("EVAL") and ours[0] == theirs[0] == "-":
+        # Valkey adds the script's digest and line.
+        return theirs[1].startswith(ours[1])
+    if name.startswith("EVAL"):
+        # What Valkey makes of the Lua number 2^63 depends on the CPU.
+        return len({repr(it).replace(f"':', {MAX}", f"':', {MIN}") for it in [ours, theirs]}) == 1
+    if name == "EXEC" and ours[0] == theirs[0] == "-":
+        # Ours repeats the reason.
+        return ours[1].split()[0] == theirs[1].split()[0]
     return ours == theirs
 
 
@@ -34,7 +49,7 @@ class Differential(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.valkey = cls.enterClassContext(Valkey())
-        cls.cluster = cls.enterClassContext(Cluster(**PATIENT, replication={"linearizable": [""]}))
+        cls.cluster = cls.enterClassContext(Cluster(**PATIENT, profile="redis"))
 
     def setUp(self):
         self.reference = self.enterContext(Connection(self.valkey.ports[0]))
@@ -63,11 +78,18 @@ class Differential(unittest.TestCase):
         while len(self.history) < COMMANDS:
             node, depth = commands.pick(self.nodes), commands.pick([1] * 10 + [2, 8, 40])
             self.compare(node, [commands.next() for _ in range(depth)])
+            if commands.chance(0.3):
+                self.compare(node, [it for _ in range(depth) for it in commands.program()])
+            if commands.chance(0.02):
+                database = commands.pick([0, 0, 1, 15])
+                for ask in [self.reference, *self.nodes]:
+                    self.assertEqual(ask("SELECT", database), OK)
             if commands.chance(0.03):
                 options = ["MATCH", commands.pattern(), "COUNT", commands.pick([1, 3, 100])]
+                options += commands.pick([[], [], ["TYPE", "hash"], ["TYPE", "string"]])
                 self.assertEqual(scan(node, *options), scan(self.reference, *options), options)
         self.compare(node, [[name, key] for key in KEYS for name in ["GET", "PTTL"]])
-        self.assertEqual(self.succeeded, NAMES)
+        self.assertEqual(self.succeeded, NAMES | PROGRAMS)
 
     def test_random_commands_in_resp2(self):
         self.random_commands(2)
@@ -86,6 +108,28 @@ class Differential(unittest.TestCase):
         for key in forms:
             name, *arguments = key.split()
             self.compare(self.nodes[0], [[name, key, *arguments], ["GET", key], ["TTL", key]])
+
+    def test_scripts_convert_values(self):
+        results = """nil | true | false | 3.9 | -2^53 | {1, 'a', {2.5, false, true}, nil, 4} | {}
+            | {ok = 'fine'} | {err = 'OWN text'} | {1, {err = 'ERR inner'}} | redis.status_reply('A')
+            | redis.sha1hex('a') | {KEYS[1], ARGV[2], #ARGV} | tostring(10 / 4) .. 7 | {a = 1}
+            | redis.call('set', KEYS[1], 0.5) and redis.call('get', KEYS[1])
+            | redis.call('hset', KEYS[1] , 1, 2) | {pcall(redis.call, 'hget', KEYS[1], 1)}
+            | redis.call('del', KEYS[1]) + redis.call('hset', KEYS[1], 2^40, -3)
+            | redis.call('hgetall', KEYS[1]) | #redis.call('time') | string.format('%5.1f', 2.25)
+            | cjson.encode({1, 'a/\\n', {b = 1e100}, {}}) | cjson.decode('[1, "é", {"a": null}]')
+            | {string.find('abc', 'b')} | {string.find('abc', '', 9)} | {string.find('a', 'b')}"""
+        for result in results.split("|"):
+            self.compare(self.nodes[0], [["EVAL", f"return {result}", 1, "k", "x", "y"]])
+        known = self.reference("SCRIPT", "LOAD", "return 1")[1]
+        commands = [["SCRIPT", "LOAD", "return 1"], ["SCRIPT", "EXISTS", known, "0"]]
+        commands += [["EVALSHA", it, 0] for it in [known, known.upper(), "0" * 40]]
+        commands += [["EVAL", "return 1", it] for it in [-1, 1, "x"]]
+        self.compare(self.nodes[1], [*commands, ["SCRIPT", "FLUSH"], ["EVALSHA", known, 0]])
+
+    def test_draws_from_a_set_of_one(self):
+        draws = [["SRANDMEMBER", "s"], ["SRANDMEMBER", "s", -3], ["SPOP", "s", -1], ["SPOP", "s"]]
+        self.compare(self.nodes[0], [["SADD", "s", "a"], *draws, *draws, ["EXISTS", "s"]])
 
     def test_inline_commands(self):
         lines = [b"PING", b"\r\n  set  k\t'a \\' b'", b"get k", b'ECHO "\\x41\\n\\""', b'ECHO ""']

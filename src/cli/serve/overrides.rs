@@ -34,6 +34,8 @@ pub struct Flags {
     /// Bind address for Redis clients [default without a file: 127.0.0.1:6379]
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     listen_redis: Option<String>,
+    #[command(flatten)]
+    redis: crate::cli::redis::Flags,
     /// gRPC addresses of members of the cluster to join
     #[arg(long, value_name = "ADDR[,ADDR]", value_parser = address, value_delimiter = ',')]
     join: Option<Vec<String>>,
@@ -109,6 +111,7 @@ impl Flags {
         ] {
             overrides.extend(value.map(|value| Override::new(path, value)));
         }
+        overrides.extend(self.redis.overrides());
         overrides.extend(self.set);
         let text = |value: &str| Ok(value.to_string());
         for (field, value) in [

@@ -2,6 +2,7 @@
 //! variant does not compile without a rule.
 
 use axum::http::Method;
+use quorate_api::atomic::Update;
 use quorate_api::{Operation, Request};
 use quorate_security::Role;
 use quorate_wire::{Ask, MembersChange};
@@ -110,6 +111,9 @@ pub(super) fn of_request(request: &Request) -> (Role, &[u8]) {
         // The request's key only says where the page starts.
         Operation::Scan(scan) => return (Role::Read, &scan.prefix),
         Operation::Get | Operation::GetNewest => Role::Read,
+        Operation::Atomic(it) if matches!(&it.update, Update::Program(it) if it.only_reads) => {
+            Role::Read
+        }
         Operation::Put { .. }
         | Operation::Delete
         | Operation::Increment(_)

@@ -2,8 +2,11 @@
 
 use super::Driver;
 use super::event_loop::Owner;
-use crate::redis::Connection;
+use crate::inbox::Inbound;
+use crate::redis::{Connection, Errand, Program};
 use crate::waiting::Waiter;
+use quorate_api::atomic::program::Held;
+use std::sync::Arc;
 
 /// How many requests that depend on each other can finish in one round, if none needs the disk or
 /// a peer. Their replies then share a system call.
@@ -28,8 +31,27 @@ impl Driver {
     }
 
     fn submit_redis(&mut self) {
-        while let Some((ticket, begun_us, request)) = self.state.redis.calls.pop_front() {
-            self.handle_call(Waiter::Redis(ticket), begun_us, request);
+        while let Some((ticket, begun_us, errand)) = self.state.redis.calls.pop_front() {
+            match errand {
+                Errand::Request(request) => {
+                    self.handle_call(Waiter::Redis(ticket), begun_us, request)
+                }
+                Errand::Work(work) => self.work(work.1, vec![work.0], Inbound::RedisWorked(ticket)),
+            }
+        }
+    }
+
+    /// Has the workers compute the programs for which rounds are held.
+    pub(super) fn begin_preparations(&mut self) {
+        for preparation in self.node.take_preparations() {
+            let programs = preparation.programs.iter().map_while(|it| it.logic_as()).collect();
+            self.work(preparation.held, programs, Inbound::Prepared(preparation.round));
+        }
+    }
+
+    fn work(&mut self, held: Held, programs: Vec<Arc<Program>>, done: Inbound) {
+        if let Some(done) = self.state.redis.workers.submit(&self.sender, (held, programs), done) {
+            self.handle(done);
         }
     }
 

@@ -2,6 +2,8 @@
 
 use super::connection::{Call, Connection, Ticket, Turn};
 use super::error::PREFIXES;
+use super::shared::Shared;
+use super::workers::Workers;
 use crate::budget::{Memory, Room, Share};
 use quorate_protocol::{Node, Now};
 use quorate_wire::TracedReply;
@@ -13,6 +15,7 @@ use std::sync::Arc;
 pub struct Stats {
     pub connections: u64,
     pub commands: u64,
+    pub(super) accepted: u64,
     pub(super) errors: [u64; PREFIXES.len()],
 }
 
@@ -29,7 +32,8 @@ pub struct Clients {
     dirty: Vec<usize>,
     /// Requests that the driver must hand to the node.
     pub calls: VecDeque<Call>,
-    pub stats: Stats,
+    pub shared: Shared,
+    pub workers: Workers,
     memory: Arc<Memory>,
     share: Option<Share>,
     /// Bytes that were added since `share` was taken.
@@ -47,12 +51,13 @@ impl Clients {
 
     pub fn open(&mut self, connection: Box<Connection>) {
         self.open.insert(connection);
-        self.stats.connections += 1;
+        self.shared.stats.connections += 1;
+        self.shared.stats.accepted += 1;
     }
 
     fn remove(&mut self, place: usize) {
         self.open.remove(place);
-        self.stats.connections -= 1;
+        self.shared.stats.connections -= 1;
     }
 
     /// Gives a connection its turn, and reads the clock after the socket. Returns whether it needs
@@ -64,20 +69,20 @@ impl Clients {
         node: &Node,
         now: impl FnOnce() -> Now,
     ) -> bool {
-        let Clients { open, stats, calls, .. } = self;
+        let Clients { open, shared, calls, .. } = self;
         let Some(connection) = open.get_mut(place) else { return false };
         let (before, has_more) = (connection.bytes(), connection.receive(buffer));
-        let mut turn = Turn { node, now: now(), place, stats, calls };
+        let mut turn = Turn { node, now: now(), place, shared, calls };
         let has_more = connection.take_commands(&mut turn, has_more);
         self.changed(place, before);
         has_more
     }
 
     pub fn answer(&mut self, ticket: Ticket, reply: TracedReply, node: &Node, now: Now) {
-        let (Clients { open, stats, calls, .. }, place) = (&mut *self, ticket.place);
+        let (Clients { open, shared, calls, .. }, place) = (&mut *self, ticket.place);
         if let Some(connection) = open.get_mut(place).filter(|it| it.session.id == ticket.id) {
             let before = connection.bytes();
-            connection.answer(&mut Turn { node, now, place, stats, calls }, ticket, reply);
+            connection.answer(&mut Turn { node, now, place, shared, calls }, ticket, reply);
             self.changed(place, before);
         }
     }

@@ -1,21 +1,21 @@
 //! One client: moves commands from its socket into its pipeline, and replies back.
 
 use super::buffer::Buffer;
-use super::clients::Stats;
 use super::context::Context;
 use super::dispatch;
-use super::error::Error;
-use super::job::{Answered, Job, LANES, Next, Then};
+use super::error::{Error, Prefix};
+use super::job::{Answered, Errand, Job, Next, Task, Then};
 use super::parser::Parser;
 use super::pipeline::{Order, Pipeline};
+use super::program::Unit;
 use super::reply::Value;
 use super::session::Session;
-use super::table::{READ, Scope};
+use super::shared::Shared;
 use crate::budget::{Room, SMALL_BYTES};
 use crate::socket::Stream;
 use bytes::Bytes;
 use quorate_api::atomic::{Report, Status};
-use quorate_api::{Failure, Outcome, Reply, Request};
+use quorate_api::{Failure, Outcome, Reply};
 use quorate_protocol::{Node, Now};
 use quorate_wire::TracedReply;
 use std::collections::VecDeque;
@@ -29,7 +29,7 @@ const PIPELINE_BYTES: usize = 4 << 20;
 
 /// A read counts as so many writes, since the size of its value is unknown. The replies to a full
 /// window then fit in the queue of a peer, even at 1 MiB each.
-const READ_WEIGHT: usize = 4;
+pub(super) const READ_WEIGHT: usize = 4;
 
 /// How long input is discarded after the last reply. Closing a socket with unread input resets the
 /// connection, and the client would lose that reply.
@@ -47,14 +47,14 @@ pub struct Ticket {
 }
 
 /// A request for the node, and when the first bytes of its command were read.
-pub type Call = (Ticket, u64, Request);
+pub type Call = (Ticket, u64, Errand);
 
 /// What a connection borrows for its turn.
 pub(super) struct Turn<'a> {
     pub node: &'a Node,
     pub now: Now,
     pub place: usize,
-    pub stats: &'a mut Stats,
+    pub shared: &'a mut Shared,
     pub calls: &'a mut VecDeque<Call>,
 }
 
@@ -103,7 +103,8 @@ impl Connection {
     }
 
     pub(super) fn bytes(&self) -> usize {
-        self.input.capacity() + self.output.capacity() + self.pipeline.bytes() + self.job_bytes
+        let held = self.job_bytes + self.session.transaction.bytes();
+        self.input.capacity() + self.output.capacity() + self.pipeline.bytes() + held
     }
 
     pub(super) fn weight(&self) -> usize {
@@ -151,26 +152,29 @@ impl Connection {
                 return false;
             }
             let begun_us = self.begun_us.take().unwrap_or(received_us);
-            self.parse(begun_us);
+            if let Some(request) = self.parse(begun_us) {
+                self.admit(turn, request, begun_us);
+            }
             self.run(turn);
         }
         true
     }
 
-    fn parse(&mut self, begun_us: u64) {
+    fn parse(&mut self, begun_us: u64) -> Option<Vec<Bytes>> {
         let mut rest = self.input.contents();
         let parsed = self.parser.parse(&mut rest, self.session.limits());
         let taken = self.input.contents().len() - rest.len();
         self.input.consume(taken);
         match parsed {
             Ok(None) => (self.needs_input, self.begun_us) = (true, Some(begun_us)),
-            Ok(Some(Ok(request))) => self.admit(request, begun_us),
+            Ok(Some(Ok(request))) => return Some(request),
             Ok(Some(Err(excess))) => self.refuse(self.session.too_large(excess)),
             Err(error) => {
                 self.session.is_closing = true;
                 self.refuse(Error::new(error.to_string()));
             }
         }
+        None
     }
 
     /// The memory that [`Self::abandon_request`] may free.
@@ -190,27 +194,23 @@ impl Connection {
         true
     }
 
-    fn admit(&mut self, request: Vec<Bytes>, begun_us: u64) {
+    fn admit(&mut self, turn: &mut Turn, request: Vec<Bytes>, begun_us: u64) {
         let Some(name) = request.first() else { return };
         if dispatch::is_http(name) {
             self.session.is_closing = true;
             return self.session.note_http();
         }
-        let command = match dispatch::check(&mut self.session, &request) {
-            Ok(command) => command,
-            Err(error) => return self.refuse(error),
-        };
-        let order = match command.scope {
-            Scope::Alone => Order::Alone,
-            _ => Order::of_keys(command.keys(&request)),
-        };
-        let lanes = command.keys(&request).len().clamp(1, LANES);
-        let weight = if command.access == READ { lanes * READ_WEIGHT } else { lanes };
-        self.push(Job::new(Ok((command.run, request)), weight, begun_us), order);
+        let session = &mut self.session;
+        let mut cx = Context { node: turn.node, now: turn.now, shared: turn.shared, session };
+        match dispatch::job(&mut cx, request, begun_us) {
+            Ok((job, order)) => self.push(job, order),
+            Err(error) => self.refuse(error),
+        }
     }
 
     fn refuse(&mut self, error: Error) {
-        self.push(Job::new(Err(error), 1, 0), Order::Keys(Default::default()));
+        self.session.transaction.abort(&error);
+        self.push(Job::new(Task::Done(Err(error)), 1, 0), Order::Keys(Default::default()));
     }
 
     fn push(&mut self, job: Job, order: Order) {
@@ -226,16 +226,51 @@ impl Connection {
                 self.job_bytes -= job.bytes();
                 self.weight -= job.weight;
                 let reply = job.reply.expect("a job finishes with its reply");
-                turn.stats.commands += 1;
+                turn.shared.stats.commands += 1;
                 if let Value::Error(error) = &reply {
-                    turn.stats.errors[error.prefix as usize] += 1;
+                    turn.shared.stats.errors[error.prefix as usize] += 1;
                 }
                 // A large reply would otherwise grow the buffer to twice its size.
                 self.output.end().reserve(reply.bytes());
                 reply.encode(self.session.protocol, self.output.end());
             }
             let Some(number) = self.pipeline.next_ready() else { return };
-            self.advance(turn, number, |job, cx| (0, job.start(cx)));
+            let riding = self.gather(number);
+            self.advance(turn, number, |job, cx| (0, job.start(cx, riding)));
+        }
+    }
+
+    /// Takes the units that follow a job on its key, so that all share one request.
+    fn gather(&mut self, first: u64) -> Vec<Unit> {
+        let (mut last, mut units) = (first, Vec::new());
+        let Some(key) = self.pipeline.item(first).shared_key().cloned() else { return units };
+        while let Some(next) = self.pipeline.successor(last)
+            && self.pipeline.item(next).shared_key() == Some(&key)
+        {
+            units.extend(self.pipeline.item(next).take_unit());
+            self.pipeline.item(first).riders.push(next);
+            last = next;
+        }
+        units
+    }
+
+    /// Gives a job and each of its riders their part of its reply.
+    fn distribute(&mut self, first: u64) {
+        let leader = self.pipeline.item(first);
+        let Some(all) = leader.reply.take_if(|_| !leader.riders.is_empty()) else { return };
+        let riders = std::mem::take(&mut leader.riders);
+        let replies = match all {
+            Value::Array(replies) => replies,
+            failure => vec![failure; 1 + riders.len()],
+        };
+        for (number, mut reply) in [first].into_iter().chain(riders).zip(replies) {
+            let job = self.pipeline.item(number);
+            if let Value::Error(error @ Error { prefix: Prefix::Uncertain, .. }) = &mut reply
+                && job.only_reads
+            {
+                *error = Prefix::TryAgain.with("a write that shared its request has failed");
+            }
+            if number == first { job.reply = Some(reply) } else { job.receive(reply) }
         }
     }
 
@@ -246,17 +281,21 @@ impl Connection {
         step: impl FnOnce(&mut Job, &mut Context) -> (usize, Next),
     ) {
         let (id, session) = (self.session.id, &mut self.session);
-        let mut cx = Context { node: turn.node, now: turn.now, stats: turn.stats, session };
+        let mut cx = Context { node: turn.node, now: turn.now, shared: turn.shared, session };
         let job = self.pipeline.item(number);
         self.job_bytes -= job.bytes();
         let (next, begun_us) = (step(job, &mut cx), job.begun_us);
-        job.advance(&mut cx, next, |part, request, then| {
-            let (part, is_write) = (part as u32, !request.operation.is_read());
-            let ticket = Ticket { place: turn.place, id, number, part, is_write, then };
-            turn.calls.push_back((ticket, begun_us, request));
+        job.advance(&mut cx, next, |part, errand, then| {
+            let is_write = matches!(&errand, Errand::Request(it) if !it.operation.is_read());
+            let ticket =
+                Ticket { place: turn.place, id, number, part: part as u32, is_write, then };
+            turn.calls.push_back((ticket, begun_us, errand));
         });
+        self.distribute(number);
+        let job = self.pipeline.item(number);
         self.job_bytes += job.bytes();
         if job.reply.is_some() {
+            turn.shared.slow_log.note(&self.session, job, turn.now);
             self.pipeline.finish(number);
         }
     }

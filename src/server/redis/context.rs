@@ -1,12 +1,9 @@
 //! What a command knows of its node and connection, and the requests that it can make.
 
-use super::clients::Stats;
-use super::error::Error;
 use super::job::{Next, Step};
 use super::session::Session;
-use super::suggestion::{self, Need};
+use super::shared::Shared;
 use bytes::Bytes;
-use quorate_api::atomic::{Atomic, Report, Status};
 use quorate_api::{Operation, Request};
 use quorate_protocol::{Node, Now};
 use quorate_strategies::conflict::Answer;
@@ -14,7 +11,7 @@ use quorate_strategies::conflict::Answer;
 pub struct Context<'a> {
     pub node: &'a Node,
     pub now: Now,
-    pub stats: &'a Stats,
+    pub shared: &'a mut Shared,
     pub session: &'a mut Session,
 }
 
@@ -75,21 +72,6 @@ impl Context<'_> {
     ) -> Next {
         let context = (!seen.is_empty()).then_some(seen);
         call(Request { context, ..self.request(key, operation) }, then)
-    }
-
-    pub fn atomic(
-        &self,
-        key: &Bytes,
-        atomic: Atomic,
-        then: impl FnOnce(Report) -> Next + Send + 'static,
-    ) -> Next {
-        if self.kind(key) != Kind::Linearizable {
-            return Err(suggestion::keyspace(self, key, Need::Atomicity));
-        }
-        call(self.request(key.clone(), atomic.into()), |_, answer| {
-            let report = Report::unpack(&answer).ok_or_else(|| Error::new("malformed report"))?;
-            if report.status == Status::TooLarge { Err(Error::too_large()) } else { then(report) }
-        })
     }
 }
 

@@ -1,12 +1,26 @@
-//! Checks a parsed request against the command table.
+//! Checks a parsed request against the command table, and makes its job.
 
 use super::arguments::shown;
-use super::commands::transactions;
+use super::commands::{scripting, transactions};
+use super::connection::READ_WEIGHT;
+use super::context::{Context, Kind};
+use super::databases::Database;
 use super::error::{Error, Prefix};
+use super::job::{Job, LANES, Task};
+use super::parser;
+use super::pipeline::Order;
+use super::program::{self, Instruction, Unit};
 use super::session::Session;
-use super::table::{Access, Command};
-use crate::access::rules::Rule;
+use super::suggestion;
+use super::table::{Access, Command, READ, Scope};
 use bytes::Bytes;
+use smallvec::SmallVec;
+
+/// A task, and the stored keys that it is ordered by.
+pub type Plan = (Task, SmallVec<[Bytes; 1]>);
+
+/// Plans a command that depends on the state of its connection, in the order of arrival.
+pub type Planner = fn(&mut Context, &'static Command, Vec<Bytes>) -> Result<Plan, Error>;
 
 /// Whether this begins a line of HTTP/1 or the preface of HTTP/2. Otherwise a web page could run
 /// commands by putting them in the body of a request.
@@ -14,35 +28,95 @@ pub fn is_http(name: &[u8]) -> bool {
     ["post", "host:", "pri"].iter().any(|it| name.eq_ignore_ascii_case(it.as_bytes()))
 }
 
-/// The command to run. `request` begins with its name.
-pub fn check(session: &mut Session, request: &[Bytes]) -> Result<&'static Command, Error> {
-    let command = Command::named(&request[0]).ok_or_else(|| unknown(request))?;
+/// `request` begins with the command's name.
+pub fn job(
+    cx: &mut Context,
+    mut request: Vec<Bytes>,
+    begun_us: u64,
+) -> Result<(Job, Order), Error> {
+    let command = Command::named(&request[0]).ok_or_else(|| unknown(&request))?;
+    // Some clients go on after these have failed.
+    if command.name == "select" {
+        let number = request.get(1).and_then(|it| parser::integer(it));
+        cx.session.database = number.and_then(|it| it.try_into().ok());
+    }
+    check(cx, command, &mut request).inspect_err(|error| {
+        if command.name == "watch" {
+            cx.session.transaction.refuse_watch(error);
+        }
+    })?;
+    let is_queued = cx.session.transaction.is_open() && command.access != Access::Always;
+    let planner = if is_queued { transactions::queue } else { command.plan.unwrap_or(plan) };
+    let (task, keys) = planner(cx, command, request)?;
+    let is_alone = command.scope == Scope::Alone;
+    let order = if is_alone { Order::Alone } else { Order::of_keys(keys.iter()) };
+    let lanes = keys.len().clamp(1, LANES);
+    let weight = if command.access == READ { lanes * READ_WEIGHT } else { lanes };
+    let mut job = Job::new(task, weight, begun_us);
+    job.subject = Some((command.name, keys.into_iter().next()));
+    Ok((job, order))
+}
+
+fn plan(cx: &mut Context, command: &'static Command, request: Vec<Bytes>) -> Result<Plan, Error> {
+    let keys = SmallVec::<[Bytes; 1]>::from_iter(command.keys(&request).cloned());
+    let task = match &keys[..] {
+        _ if command.scope == Scope::Declared => {
+            let unit = Unit::Single(scripting::instruction(cx, command, &request)?);
+            on_key(cx, keys.first().cloned(), unit)?
+        }
+        [key] if command.cell.is_some() && cx.kind(key) == Kind::Linearizable => {
+            Task::Unit(key.clone(), Unit::Single(Instruction::Command(command, request)))
+        }
+        _ => Task::Handler(command.run, request),
+    };
+    Ok((task, keys))
+}
+
+/// The task for a unit that has at most one key.
+pub fn on_key(cx: &Context, key: Option<Bytes>, unit: Unit) -> Result<Task, Error> {
+    match key {
+        Some(key) if cx.kind(&key) == Kind::Linearizable => Ok(Task::Unit(key, unit)),
+        Some(_) => Err(suggestion::not_linearizable(cx)),
+        None => {
+            let bytes = unit.bytes();
+            Ok(Task::Other(Box::new(|cx, ()| program::run_one(cx, None, unit)), bytes))
+        }
+    }
+}
+
+/// Also replaces the keys in the request with the stored ones.
+fn check(cx: &mut Context, command: &Command, request: &mut [Bytes]) -> Result<(), Error> {
     if !command.takes(request.len()) {
         return Err(Error::arity(command.name));
     }
-    if session.is_in_multi && command.access != Access::Always {
-        return Err(transactions::not_executed());
-    }
     if matches!(command.access, Access::Always | Access::Login) {
-        return Ok(command);
+        return Ok(());
     }
-    session.settle()?;
-    let caller = session.caller()?;
-    match command.access {
-        Access::Always | Access::Login | Access::User => return Ok(command),
-        Access::Admin => caller.check(Rule::Admin, format_args!("redis {}", command.name))?,
-        Access::Keys(role) => {
-            let most = session.handle.config.cluster.limits.longest_key();
-            for key in command.keys(request) {
-                caller.check_key(role, key)?;
-                if !(1..=most).contains(&key.len()) {
-                    let message = format!("the key has {} bytes; allowed: 1 to {most}", key.len());
-                    return Err(Error::new(message));
-                }
-            }
+    cx.session.settle()?;
+    let role = match command.access {
+        Access::Always | Access::Login | Access::User => return Ok(()),
+        Access::Admin => None,
+        Access::Keys(role) => Some(role),
+    };
+    let refused =
+        |it: Error| Error::new(format!("SELECT has failed on this connection: {}", it.message));
+    let (caller, database) = (cx.session.caller()?, Database::selected(cx).map_err(refused)?);
+    let most = cx.session.handle.config.cluster.limits.longest_key();
+    for (index, role) in command.key_indexes(request).filter_map(|it| Some((it, role?))) {
+        let (key, added) = (&mut request[index], database.prefix.len());
+        if added > 0 {
+            *key = database.stored(key);
+        }
+        caller.check_key(role, key)?;
+        if !(1..=most).contains(&key.len()) {
+            let (least, most) = (usize::from(added == 0), most.saturating_sub(added));
+            let found = key.len() - added;
+            return Err(Error::new(format!(
+                "the key has {found} bytes; allowed: {least} to {most}"
+            )));
         }
     }
-    require_open(session).map(|()| command)
+    require_open(cx.session)
 }
 
 pub fn require_open(session: &Session) -> Result<(), Error> {

@@ -12,6 +12,7 @@ pub enum Prefix {
     WrongPass,
     NoPerm,
     NoProto,
+    NoScript,
     ExecAbort,
     Loading,
     TryAgain,
@@ -27,6 +28,7 @@ pub const PREFIXES: [&str; Prefix::Uncertain as usize + 1] = [
     "WRONGPASS",
     "NOPERM",
     "NOPROTO",
+    "NOSCRIPT",
     "EXECABORT",
     "LOADING",
     "TRYAGAIN",
@@ -65,6 +67,10 @@ impl Error {
 
     pub fn too_large() -> Error {
         Error::new("string exceeds maximum allowed size (`limits.value_bytes`)")
+    }
+
+    pub fn reply_too_large(most_bytes: usize) -> Error {
+        Error::new(format!("the reply exceeds the limit of {} MiB", most_bytes >> 20))
     }
 
     pub fn wrong_type() -> Error {

@@ -2,10 +2,13 @@
 
 use super::context::Context;
 use super::error::{Error, Prefix};
+use super::program::{self, Program, Unit};
 use super::reply::Value;
 use bytes::Bytes;
+use quorate_api::atomic::program::Held;
 use quorate_api::{Failure, Request};
 use quorate_strategies::conflict::Answer;
+use std::sync::Arc;
 
 /// The keys of one command that are in flight together.
 pub const LANES: usize = 32;
@@ -24,7 +27,37 @@ pub type Answered = Result<Answer, Failure>;
 pub enum Step {
     Reply(Value),
     Call(Request, Then<Answered>),
+    /// Has a worker compute a program that needs no round.
+    Work(Box<(Arc<Program>, Held)>, Then<Answered>),
     Each(Box<Each>),
+}
+
+/// What a command waits for.
+pub enum Errand {
+    Request(Request),
+    Work(Box<(Arc<Program>, Held)>),
+}
+
+/// What a job runs when its turn comes.
+pub enum Task {
+    Done(Result<Value, Error>),
+    /// The request begins with the command's name.
+    Handler(Handler, Vec<Bytes>),
+    /// On this linearizable key. It can share a program with the units that follow it.
+    Unit(Bytes, Unit),
+    /// With the size of what it holds.
+    Other(Then<()>, usize),
+}
+
+impl Task {
+    pub fn bytes(&self) -> usize {
+        match self {
+            Task::Done(result) => result.as_ref().map_or(0, Value::bytes),
+            Task::Handler(_, all) => all.iter().map(|it| size_of::<Bytes>() + it.len()).sum(),
+            Task::Unit(_, unit) => unit.bytes(),
+            Task::Other(_, bytes) => *bytes,
+        }
+    }
 }
 
 pub fn reply(value: impl Into<Value>) -> Next {
@@ -39,15 +72,24 @@ pub fn each(
     handler: Handler,
     then: impl FnOnce(&mut Context, Vec<Value>) -> Next + Send + 'static,
 ) -> Next {
-    let (then, (replies, bytes, running, error)) = (Box::new(then), Default::default());
-    let each = Each { arguments, width, handler, then, replies, bytes, running, error };
-    Ok(Step::Each(Box::new(each)))
+    let part = move |cx: &mut Context, part| Some(handler(cx, arguments.chunks(width).nth(part)?));
+    each_part(part, then)
 }
 
+/// The same for the parts that a function starts by their numbers, until it returns None.
+pub fn each_part(
+    part: impl FnMut(&mut Context, usize) -> Option<Next> + Send + 'static,
+    then: impl FnOnce(&mut Context, Vec<Value>) -> Next + Send + 'static,
+) -> Next {
+    let (replies, bytes, running, error) = Default::default();
+    let (part, then) = (Box::new(part), Box::new(then));
+    Ok(Step::Each(Box::new(Each { part, then, replies, bytes, running, error })))
+}
+
+type Part = Box<dyn FnMut(&mut Context, usize) -> Option<Next> + Send>;
+
 pub struct Each {
-    arguments: Vec<Bytes>,
-    width: usize,
-    handler: Handler,
+    part: Part,
     then: Then<Vec<Value>>,
     /// One for each part that has started.
     replies: Vec<Value>,
@@ -62,10 +104,10 @@ impl Each {
             return None;
         }
         let part = self.replies.len();
-        let arguments = self.arguments.chunks(self.width).nth(part)?;
+        let next = (self.part)(cx, part)?;
         self.replies.push(Value::Null);
         self.running += 1;
-        Some((part, (self.handler)(cx, arguments)))
+        Some((part, next))
     }
 
     fn end_part(&mut self, part: usize, result: Result<Value, Error>) {
@@ -82,7 +124,7 @@ impl Each {
 
 pub struct Job {
     /// What to run, until it starts.
-    start: Option<Result<(Handler, Vec<Bytes>), Error>>,
+    task: Option<Task>,
     argument_bytes: usize,
     each: Option<Box<Each>>,
     /// Its share of the connection's window.
@@ -93,20 +135,29 @@ pub struct Job {
     /// Names the replicas for whose lack its first failed request has failed.
     pub silence: Option<String>,
     pub reply: Option<Value>,
+    /// The later jobs whose units run in its program. Its reply then is an array of all theirs.
+    pub riders: Vec<u64>,
+    pub only_reads: bool,
+    /// For the slow log: its command and first key, and when it started.
+    pub subject: Option<(&'static str, Option<Bytes>)>,
+    pub started_us: u64,
 }
 
 impl Job {
-    pub fn new(start: Result<(Handler, Vec<Bytes>), Error>, weight: usize, begun_us: u64) -> Job {
-        let arguments = start.iter().flat_map(|it| &it.1);
+    pub fn new(task: Task, weight: usize, begun_us: u64) -> Job {
         Job {
-            argument_bytes: arguments.map(|it| size_of::<Bytes>() + it.len()).sum(),
-            start: Some(start),
+            argument_bytes: task.bytes(),
+            only_reads: matches!(&task, Task::Unit(_, unit) if unit.only_reads()),
+            task: Some(task),
             each: None,
             weight,
             begun_us,
             may_have_written: false,
             silence: None,
             reply: None,
+            riders: Vec::new(),
+            subject: None,
+            started_us: 0,
         }
     }
 
@@ -115,9 +166,35 @@ impl Job {
         self.reply.as_ref().map_or_else(running, Value::bytes)
     }
 
-    pub fn start(&mut self, cx: &mut Context) -> Next {
-        let (handler, arguments) = self.start.take().expect("the pipeline starts a job once")?;
-        handler(cx, &arguments[1..])
+    /// The key of its unit, if that may share a program.
+    pub fn shared_key(&self) -> Option<&Bytes> {
+        let Some(Task::Unit(key, unit)) = &self.task else { return None };
+        (!unit.needs_version()).then_some(key)
+    }
+
+    /// Gives its unit to the program of an earlier job.
+    pub fn take_unit(&mut self) -> Option<Unit> {
+        if let Some(Task::Unit(_, unit)) = self.task.take() { Some(unit) } else { None }
+    }
+
+    /// The program of an earlier job has run its unit, or has failed.
+    pub fn receive(&mut self, reply: Value) {
+        self.task = Some(Task::Done(Ok(reply)));
+    }
+
+    /// `riding` are the units of its riders.
+    pub fn start(&mut self, cx: &mut Context, mut riding: Vec<Unit>) -> Next {
+        self.started_us = cx.now.mono_us;
+        match self.task.take().expect("the pipeline starts a job once") {
+            Task::Done(result) => result.map(Step::Reply),
+            Task::Handler(handler, request) => handler(cx, &request[1..]),
+            Task::Unit(key, unit) if riding.is_empty() => program::run_one(cx, Some(key), unit),
+            Task::Unit(key, unit) => {
+                riding.insert(0, unit);
+                program::run(cx, Some(key), riding, |_, replies| reply(Value::Array(replies)))
+            }
+            Task::Other(start, _) => start(cx, ()),
+        }
     }
 
     /// Follows the steps until the job has its reply or waits for the requests given to `send`.
@@ -125,13 +202,17 @@ impl Job {
         &mut self,
         cx: &mut Context,
         (mut part, mut next): (usize, Next),
-        mut send: impl FnMut(usize, Request, Then<Answered>),
+        mut send: impl FnMut(usize, Errand, Then<Answered>),
     ) {
         loop {
             let result = match next {
                 Ok(Step::Call(request, then)) => {
                     let allowed = cx.session.authorize(&request);
-                    allowed.map(|()| send(part, request, then)).err().map(Err)
+                    allowed.map(|()| send(part, Errand::Request(request), then)).err().map(Err)
+                }
+                Ok(Step::Work(work, then)) => {
+                    send(part, Errand::Work(work), then);
+                    None
                 }
                 Ok(Step::Each(each)) => {
                     debug_assert!(self.each.is_none());

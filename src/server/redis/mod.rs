@@ -9,6 +9,9 @@
 //! A command is a function that returns a `Step`: its reply, or a request to the node with the
 //! function that continues after it. These requests take the same path as those of other clients.
 //!
+//! On a linearizable key, a command is instead a function of the value, a `cell`. `program` runs
+//! one or many of them in a Paxos round. That also serves `MULTI` blocks and `scripts`.
+//!
 //! # Invariants
 //!
 //! * Replies keep the order of their commands, and commands on one key run one after another.
@@ -18,11 +21,15 @@
 
 mod arguments;
 mod buffer;
+mod cell;
+mod census;
 mod clients;
+mod collection;
 mod commands;
 mod connection;
 mod context;
 pub mod cursors;
+mod databases;
 mod dispatch;
 mod error;
 mod glob;
@@ -30,16 +37,24 @@ mod job;
 mod parser;
 mod pipeline;
 mod port;
+mod program;
 mod reply;
+mod scripts;
 mod session;
+mod shared;
+mod slow_log;
 mod suggestion;
 mod table;
 #[cfg(test)]
 mod tests;
+mod time_limit;
+mod workers;
 
 pub use clients::{Clients, Stats};
 pub use connection::{Connection, Ticket};
+pub use job::Errand;
 pub use port::listen;
+pub use program::Program;
 
 #[cfg(test)]
 pub fn command_names() -> impl Iterator<Item = &'static str> {

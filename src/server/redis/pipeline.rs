@@ -90,6 +90,12 @@ impl<T> Pipeline<T> {
         &mut self.entry(number).item
     }
 
+    /// The command that waits for this one and for no other.
+    pub fn successor(&mut self, number: u64) -> Option<u64> {
+        let next = *self.entry(number).followers.first()?;
+        (self.entry(next).blockers == 1).then_some(next)
+    }
+
     pub fn finish(&mut self, number: u64) {
         let entry = self.entry(number);
         entry.is_finished = true;

@@ -1,5 +1,6 @@
 //! The state of a connection that commands see: its user, settings and limits.
 
+use super::commands::transactions::Transaction;
 use super::error::{Error, Prefix};
 use super::parser::{Excess, Limit, Limits};
 use super::reply::Protocol;
@@ -30,8 +31,9 @@ pub struct Session {
     pub name: Bytes,
     /// The name and version of the client library.
     pub library: [Bytes; 2],
-    /// Between a refused `MULTI` and its `EXEC` or `DISCARD`.
-    pub is_in_multi: bool,
+    /// The one that it has last asked for, also in vain. None: that was no possible number.
+    pub database: Option<u8>,
+    pub transaction: Transaction,
     /// No further commands are taken.
     pub is_closing: bool,
     remote: Remote,
@@ -62,7 +64,8 @@ impl Session {
             write_level: None,
             name: Bytes::new(),
             library: Default::default(),
-            is_in_multi: false,
+            database: Some(0),
+            transaction: Transaction::default(),
             is_closing: false,
             remote,
             is_encrypted: stream.is_encrypted(),
@@ -118,6 +121,10 @@ impl Session {
 
     pub fn is_settled(&self) -> bool {
         self.permit.is_some()
+    }
+
+    pub fn address(&self) -> String {
+        self.remote.address().map(|it| it.to_string()).unwrap_or_default()
     }
 
     pub fn note_http(&self) {

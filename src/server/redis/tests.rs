@@ -2,12 +2,13 @@
 #![allow(clippy::unwrap_used)]
 
 use super::buffer::Buffer;
+use super::collection::{Collection, Type};
 use super::error::Error;
 use super::glob::Glob;
 use super::parser::{Limits, Parser, ProtocolError, Received, integer};
 use super::pipeline::{Order, Pipeline};
 use super::reply::{Protocol, Value};
-use super::suggestion::{prefix_of, quoted};
+use super::suggestion::quoted;
 use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -112,6 +113,34 @@ proptest! {
         let (glob, text) = (Glob::new(pattern.as_bytes()).unwrap(), text.as_bytes());
         prop_assert_eq!(glob.matches(text), matches_slowly(pattern.as_bytes(), text));
         prop_assert!(!glob.matches(text) || text.starts_with(&Vec::from_iter(glob.prefix())));
+    }
+
+    /// An edit without a value removes its fields.
+    #[test]
+    fn a_hash_stays_within_its_limit_and_a_refused_edit_changes_nothing(
+        edits in vec((vec("[a-e]{0,1}", 1..4), proptest::option::of(".{0,12}")), 1..20),
+    ) {
+        let mut hash = Collection::decode(Type::Hash, Bytes::new()).unwrap();
+        for (fields, value) in edits {
+            let (fields, before) = (Vec::from_iter(fields.into_iter().map(Bytes::from)), hash.encode());
+            if let Some(value) = value.map(Bytes::from) {
+                let inserted = hash.insert_all(fields.iter().map(|it| (it, value.clone())), 70);
+                prop_assert!(inserted.is_ok() || hash.encode() == before);
+            } else {
+                hash.remove_all(&fields);
+                prop_assert!(fields.iter().all(|it| !hash.entries().contains_key(it)));
+            }
+            prop_assert!(hash.encode().len() <= 70);
+            prop_assert_eq!(&Collection::decode(Type::Hash, hash.encode()).unwrap(), &hash);
+        }
+    }
+
+    #[test]
+    fn noise_is_a_set_only_if_it_has_that_encoding(noise in "[012:,a]{0,12}") {
+        if let Ok(set) = Collection::decode(Type::Set, noise.clone().into()) {
+            prop_assert!(noise.as_bytes().starts_with(&set.encode()[..set.encode().len().min(3)]));
+            prop_assert!(set.encode().len() <= noise.len());
+        }
     }
 
     /// A command without keys stands for one that runs alone.
@@ -245,10 +274,20 @@ fn patterns_have_classes_and_escapes() {
 }
 
 #[test]
-fn a_suggested_prefix_is_one_shell_word() {
-    for (key, word) in
-        [(&b"a:b:c"[..], "a:"), (b"hits", "hits"), (b"a\xff:", "a"), (b"$(a)'\nb", r"'$(a)'\'''")]
-    {
-        assert_eq!(quoted(prefix_of(key)), word);
+fn a_suggested_address_is_one_shell_word() {
+    for (text, word) in [("a:1", "a:1"), ("[::1]:1", "'[::1]:1'"), ("$(a)'b", r"'$(a)'\''b'")] {
+        assert_eq!(quoted(text), word);
+    }
+}
+
+#[test]
+fn collections_keep_their_stored_encoding() {
+    let hash = Collection::decode(Type::Hash, "3:fig,2:,:,0:,0:,".into()).unwrap();
+    assert!(hash.entries().iter().eq([(&"fig".into(), &",:".into()), (&"".into(), &"".into())]));
+    assert_eq!(Collection::decode(Type::Set, hash.encode()).unwrap().entries().len(), 3);
+    assert_eq!(Type::Hash.content_type(), "application/vnd.quorate.redis-hash");
+    assert_eq!(Type::Set.content_type(), "application/vnd.quorate.redis-set");
+    for damaged in ["3:fig,", "3:fig", "-1:,", "01:a,1:b,", "9223372036854775807:a,", ":"] {
+        assert!(Collection::decode(Type::Hash, damaged.into()).is_err(), "{damaged}");
     }
 }

@@ -56,6 +56,7 @@ impl Node {
         let yaml = format!(
             "{{id: 1, data: data, members: [{{id: 1, grpc: '{grpc}', http: '{http}'}}], cluster: \
              {{replication: {{n: 1}}, engine: memory, users: users, \
+             keyspaces: [{{name: 'redis:1-15', prefix: redis/, linearizable: true}}], \
              tls: {{ca: ca, certificate: 'chain{{id}}', key: key}}}}, \
              listen: {{redis: '{redis}'}}}}"
         );

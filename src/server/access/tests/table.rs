@@ -3,6 +3,7 @@
 
 use super::Node;
 use super::calls::{Call, Outcome, Who, request};
+use super::users;
 use crate::access::rules::ROUTES;
 use crate::handle::NodeHandle;
 use Need::*;
@@ -11,6 +12,7 @@ use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Update};
 use quorate_api::scan::Scan;
 use quorate_security::{Authority, Credentials, Subject};
+use quorate_security::{Grant, Role, TokenHash};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Record, SetChange};
 use quorate_wire::frame::Kind;
@@ -276,8 +278,13 @@ async fn every_route_rpc_and_frame_is_checked() {
 const REDIS: &[(&str, Need)] = &[
     ("multi,discard,exec,auth a b c", Nothing),
     ("hello,ping,echo a,select 0,client id,quorate.level,command count,config get a", AnyUser),
-    ("info,watch K,unwatch,eval a 0,eval_ro a 0,evalsha a 0,evalsha_ro a 0", AnyUser),
-    ("fcall a 0,fcall_ro a 0,function a,script a", AnyUser),
+    ("info,time,unwatch,eval a 0,eval_ro a 0,evalsha a 0,evalsha_ro a 0", AnyUser),
+    ("fcall a 0,fcall_ro a 0,function a,script load a,slowlog get", AnyUser),
+    ("watch K,eval_ro a 1 K,evalsha_ro a 1 K,smismember K a,sscan K 0,srandmember K", Read),
+    ("hget K a,hmget K a,hgetall K,hkeys K,hvals K,hlen K,hexists K a,hstrlen K a,hscan K 0", Read),
+    ("eval a 1 K,evalsha a 1 K,delex K,spop K,hset K a b,hmset K a b,hsetnx K a b", Write),
+    ("hdel K a,hincrby K a 1,hincrbyfloat K a 1", Write),
+    ("eval a 1 b,eval_ro a 2 K b,watch b,script flush,slowlog reset", Admin),
     ("get K,mget K K,strlen K,getrange K 0 1,exists K,type K,ttl K,pttl K,expiretime K", Read),
     ("pexpiretime K,smembers K,sismember K a,scard K,scan 0 match app-*,keys app-*", Read),
     ("set K v,mset K v K w,setex K 1 v,psetex K 1 v,setnx K v,getset K v,getdel K", Write),
@@ -333,4 +340,27 @@ async fn a_redis_login_applies_to_the_commands_after_it() {
     let replies = node.redis_replies(&who, &lines).await.unwrap();
     let found = Vec::from_iter(replies.lines().filter_map(|it| it.split(' ').next()));
     assert_eq!(found, script.map(|it| it.1));
+}
+
+#[tokio::test]
+async fn roles_apply_to_the_stored_keys_of_databases_and_scripts() {
+    let (node, mut users) = (Node::start().await, users());
+    let tenant = users.users.entry("tenant".parse().unwrap()).or_default();
+    tenant.grants.extend([Grant::new(Role::Admin, "redis/1/"), Grant::new(Role::Read, "redis/2/")]);
+    tenant.tokens.push(TokenHash::of("tenant"));
+    assert!(node.reload("users", &users.to_yaml()));
+    let (write, read) =
+        ("\"return redis.call('del', KEYS[1])\"", "\"return redis.call('ttl', KEYS[1])\"");
+    let script = format!(
+        "AUTH tenant => +OK; GET k => -NOPERM; SELECT 1 => +OK; SET k v => +OK; DBSIZE => :1
+        EVAL {write} 1 k => :1; FLUSHDB => +OK; FLUSHALL => -NOPERM; SELECT 10 => +OK
+        GET k => -NOPERM; DBSIZE => -NOPERM; EVAL_RO {read} 1 k => -NOPERM; SELECT 2 => +OK
+        EVAL_RO {read} 1 k => :-2; EVAL_RO {write} 1 k => -ERR; EVAL {write} 1 k => -NOPERM
+        EVAL {write} 0 => -ERR; FLUSHDB => -NOPERM; WATCH k => +OK; MULTI => +OK
+        SET k v => -NOPERM; EXEC => -EXECABORT; AUTH writer => +OK; GET app-k => -NOPERM"
+    );
+    let rows = script.split([';', '\n']).map(|it| it.trim().split_once(" => ").unwrap());
+    let (lines, expected): (Vec<_>, Vec<_>) = rows.unzip();
+    let replies = node.redis_replies(&Some(node.token("")), &lines.join("\n")).await.unwrap();
+    assert_eq!(Vec::from_iter(replies.lines().filter_map(|it| it.split(' ').next())), expected);
 }

@@ -3,7 +3,9 @@
 use super::other_subcommand;
 use super::server::REDIS_VERSION;
 use crate::redis::arguments::{integer, keyword, shown};
+use crate::redis::cell::Replied;
 use crate::redis::context::Context;
+use crate::redis::databases::Database;
 use crate::redis::dispatch::require_open;
 use crate::redis::error::{Error, Prefix};
 use crate::redis::job::{Next, reply};
@@ -15,22 +17,26 @@ const LABEL_BYTES: usize = 1_024;
 
 pub fn ping(cx: &mut Context, arguments: &[Bytes]) -> Next {
     require_open(cx.session)?;
+    reply(pong(arguments)?)
+}
+
+pub fn pong(arguments: &[Bytes]) -> Replied {
     match arguments {
-        [] => reply(Value::Status("PONG")),
-        [_] => echo(cx, arguments),
+        [] => Ok(Value::Status("PONG")),
+        [text] => Ok(Value::Bulk(text.clone())),
         _ => Err(Error::arity("ping")),
     }
 }
 
 pub fn echo(_: &mut Context, arguments: &[Bytes]) -> Next {
-    reply(Value::Bulk(arguments[0].clone()))
+    reply(pong(arguments)?)
 }
 
-pub fn select(_: &mut Context, arguments: &[Bytes]) -> Next {
-    match integer(&arguments[0])? {
-        0 => reply(OK),
-        _ => Err(Error::new("DB index is out of range")),
-    }
+/// The connection has already noted the number.
+pub fn select(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    integer(&arguments[0])?;
+    Database::selected(cx)?;
+    reply(OK)
 }
 
 pub fn quit(cx: &mut Context, _: &[Bytes]) -> Next {
@@ -119,8 +125,9 @@ pub fn client(cx: &mut Context, arguments: &[Bytes]) -> Next {
             let [name, library, version] = labels.map(|it| String::from_utf8_lossy(it));
             let user = session.caller()?.user().unwrap_or_else(|| "default".into());
             let (id, resp) = (session.id, session.protocol as u8);
+            let database = session.database.map_or(-1, i16::from);
             reply(Value::Verbatim(format!(
-                "id={id} name={name} db=0 user={user} resp={resp} lib-name={library} \
+                "id={id} name={name} db={database} user={user} resp={resp} lib-name={library} \
                  lib-ver={version}\n"
             )))
         }

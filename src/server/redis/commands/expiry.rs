@@ -2,11 +2,12 @@
 
 use super::{strings, whether_applied};
 use crate::redis::arguments::{integer, keyword, shown};
-use crate::redis::context::{Context, Kind};
+use crate::redis::cell::{Cell, Replied};
+use crate::redis::context::Context;
 use crate::redis::error::Error;
 use crate::redis::job::{Next, reply};
 use crate::redis::reply::Value;
-use crate::redis::suggestion::{self, Need};
+use crate::redis::suggestion;
 use bytes::Bytes;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
 
@@ -24,23 +25,23 @@ impl Unit {
     pub const EXAT: Unit = Unit { ms: 1_000, is_absolute: true };
     pub const PXAT: Unit = Unit { ms: 1, is_absolute: true };
 
-    fn origin_ms(self, cx: &Context) -> u64 {
-        if self.is_absolute { 0 } else { cx.now_ms() }
+    fn origin_ms(self, now_us: u64) -> u64 {
+        if self.is_absolute { 0 } else { now_us / 1_000 }
     }
 
     /// None if the time overflows.
-    fn expiry(self, cx: &Context, count: i64) -> Option<Expiry> {
+    fn expiry(self, now_us: u64, count: i64) -> Option<Expiry> {
         let ms = count.checked_mul(self.ms.into())?;
-        ms.checked_add_unsigned(self.origin_ms(cx))?;
+        ms.checked_add_unsigned(self.origin_ms(now_us))?;
         Some(match u64::try_from(ms) {
             Ok(ms @ 1..) if !self.is_absolute => Expiry::AfterMs(ms),
             at_ms => Expiry::AtMs(at_ms.unwrap_or(0)),
         })
     }
 
-    pub fn positive(self, cx: &Context, time: &[u8], command: &str) -> Result<Expiry, Error> {
+    pub fn positive(self, now_us: u64, time: &[u8], command: &str) -> Result<Expiry, Error> {
         let count = integer(time)?;
-        self.expiry(cx, count).filter(|_| count > 0).ok_or_else(|| invalid(command))
+        self.expiry(now_us, count).filter(|_| count > 0).ok_or_else(|| invalid(command))
     }
 }
 
@@ -74,35 +75,42 @@ impl<'a> ExpiryOption<'a> {
         Ok(())
     }
 
-    pub fn resolve(self, cx: &Context, command: &str) -> Result<Expiry, Error> {
+    pub fn resolve(self, now_us: u64, command: &str) -> Result<Expiry, Error> {
         match self.time {
-            Some((unit, time)) => unit.positive(cx, time, command),
+            Some((unit, time)) => unit.positive(now_us, time, command),
             None => Ok(self.fixed.unwrap_or(Expiry::Default)),
         }
     }
 }
 
-pub fn get(cx: &Context, arguments: &[Bytes], unit: Unit) -> Next {
-    cx.read(&arguments[0], move |cx, answer| {
-        reply(Value::Integer(match answer.values.first().map(|it| it.payload.expires_at_ms) {
-            None => -2,
-            Some(None) => -1,
-            Some(Some(at_ms)) => {
-                let ms = at_ms.saturating_sub(unit.origin_ms(cx)).min(i64::MAX as u64);
-                ((ms + u64::from(unit.ms / 2)) / u64::from(unit.ms)) as i64
-            }
-        }))
+/// `expiry` is None if the value is absent.
+fn remaining(expiry: Option<Option<u64>>, now_us: u64, unit: Unit) -> Value {
+    Value::Integer(match expiry {
+        None => -2,
+        Some(None) => -1,
+        Some(Some(at_ms)) => {
+            let ms = at_ms.saturating_sub(unit.origin_ms(now_us)).min(i64::MAX as u64);
+            ((ms + u64::from(unit.ms / 2)) / u64::from(unit.ms)) as i64
+        }
     })
 }
 
-pub fn set(cx: &Context, arguments: &[Bytes], unit: Unit, command: &str) -> Next {
+pub fn get(cx: &Context, arguments: &[Bytes], unit: Unit) -> Next {
+    cx.read(&arguments[0], move |cx, answer| {
+        let expiry = answer.values.first().map(|it| it.payload.expires_at_ms);
+        reply(remaining(expiry, cx.now.wall_us, unit))
+    })
+}
+
+pub fn get_cell(cell: &Cell, unit: Unit) -> Replied {
+    Ok(remaining(cell.expires_at_ms(), cell.now_us(), unit))
+}
+
+pub fn set(cell: &mut Cell, arguments: &[Bytes], unit: Unit, command: &str) -> Replied {
     let condition = condition(&arguments[2..])?;
-    let expiry = unit.expiry(cx, integer(&arguments[1])?).ok_or_else(|| invalid(command))?;
-    if matches!(cx.kind(&arguments[0]), Kind::Register | Kind::Siblings) {
-        return Err(suggestion::keyspace(cx, &arguments[0], Need::Expiry));
-    }
-    let atomic = Atomic::new(Update::Expire(expiry)).only_if(condition);
-    cx.atomic(&arguments[0], atomic, whether_applied)
+    let expiry =
+        unit.expiry(cell.now_us(), integer(&arguments[1])?).ok_or_else(|| invalid(command))?;
+    cell.update(&Atomic::new(Update::Expire(expiry)).only_if(condition)).map(whether_applied)
 }
 
 fn condition(options: &[Bytes]) -> Result<Condition, Error> {
@@ -129,14 +137,22 @@ fn condition(options: &[Bytes]) -> Result<Condition, Error> {
     }
 }
 
-pub fn persist(cx: &mut Context, arguments: &[Bytes]) -> Next {
+pub fn persist(cell: &mut Cell, _: &[Bytes]) -> Replied {
     let atomic = Atomic::new(Update::Expire(Expiry::Never)).only_if(Condition::Expiring);
-    cx.atomic(&arguments[0], atomic, whether_applied)
+    cell.update(&atomic).map(whether_applied)
 }
 
 pub fn getex(cx: &mut Context, arguments: &[Bytes]) -> Next {
     if arguments.len() == 1 {
-        return strings::get(cx, arguments);
+        strings::get(cx, arguments)
+    } else {
+        suggestion::refuse(cx, arguments)
+    }
+}
+
+pub fn getex_cell(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    if arguments.len() == 1 {
+        return cell.string().map(Value::from);
     }
     let (mut options, mut expiry) = (arguments[1..].iter(), ExpiryOption::default());
     while let Some(option) = options.next() {
@@ -145,6 +161,6 @@ pub fn getex(cx: &mut Context, arguments: &[Bytes]) -> Next {
             other => expiry.choose_time(other, options.next())?,
         }
     }
-    let atomic = Atomic::new(Update::Expire(expiry.resolve(cx, "getex")?));
-    cx.atomic(&arguments[0], atomic.returning_previous(true), |report| reply(report.value))
+    let atomic = Atomic::new(Update::Expire(expiry.resolve(cell.now_us(), "getex")?));
+    Ok(cell.update_string(&atomic.returning_previous(true))?.value.into())
 }

@@ -1,12 +1,18 @@
 //! Commands on keys of any type.
 
 use super::whether_applied;
+use crate::redis::arguments::keyword;
+use crate::redis::cell::{Cell, Replied};
+use crate::redis::collection::Type;
 use crate::redis::context::{Context, Kind, call};
+use crate::redis::error::Error;
 use crate::redis::job::{Next, each, reply};
 use crate::redis::reply::Value;
+use crate::redis::{program, suggestion};
 use bytes::Bytes;
 use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Condition, Update};
+use quorate_strategies::conflict::Answer;
 
 /// How many parts of a command have replied 1.
 pub fn count(replies: &[Value]) -> usize {
@@ -30,7 +36,7 @@ pub fn del(_: &mut Context, keys: &[Bytes]) -> Next {
 fn delete_one(cx: &mut Context, arguments: &[Bytes]) -> Next {
     let key = arguments[0].clone();
     if cx.kind(&key) == Kind::Linearizable {
-        return cx.atomic(&key, Atomic::new(Update::Delete), whether_applied);
+        return program::run_command(cx, "del", arguments);
     }
     // The read only provides the count. It may have missed a value, so the delete always follows.
     cx.read(&arguments[0], |cx, answer| {
@@ -39,18 +45,47 @@ fn delete_one(cx: &mut Context, arguments: &[Bytes]) -> Next {
     })
 }
 
-pub fn delifeq(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let atomic = Atomic::new(Update::Delete).only_if(Condition::Equals(arguments[1].clone()));
-    cx.atomic(&arguments[0], atomic, whether_applied)
+pub fn del_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
+    cell.update(&Atomic::new(Update::Delete)).map(whether_applied)
 }
 
-pub fn type_name(cx: &Context, key: &[u8]) -> &'static str {
-    if cx.kind(key) == Kind::Set { "set" } else { "string" }
+pub fn delifeq(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    let atomic = Atomic::new(Update::Delete).only_if(Condition::Equals(arguments[1].clone()));
+    cell.update_string(&atomic).map(whether_applied)
+}
+
+pub fn delex(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    if arguments.len() == 1 { delete_one(cx, arguments) } else { suggestion::refuse(cx, arguments) }
+}
+
+pub fn delex_cell(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    let holds = match &arguments[1..] {
+        [] => true,
+        [condition, value] => match keyword(condition).as_str() {
+            "ifeq" => cell.string()?.as_ref() == Some(value),
+            "ifne" => cell.string()?.as_ref() != Some(value),
+            _ => return Err(Error::new("Invalid condition. Use IFEQ or IFNE")),
+        },
+        _ => return Err(Error::arity("delex")),
+    };
+    if holds { del_cell(cell, arguments) } else { Ok(false.into()) }
+}
+
+/// The type of a key that has this value.
+pub fn type_name(cx: &Context, key: &[u8], answer: &Answer) -> &'static str {
+    match (answer.values.first(), cx.kind(key)) {
+        (None, _) => "none",
+        (Some(it), Kind::Linearizable) => Type::of(&it.payload).name(),
+        (_, Kind::Set) => Type::Set.name(),
+        _ => Type::String.name(),
+    }
 }
 
 pub fn type_of(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let name = type_name(cx, &arguments[0]);
-    cx.read(&arguments[0], move |_, answer| {
-        reply(Value::Status(if answer.values.is_empty() { "none" } else { name }))
-    })
+    let key = arguments[0].clone();
+    cx.read(&arguments[0], move |cx, answer| reply(Value::Status(type_name(cx, &key, &answer))))
+}
+
+pub fn type_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
+    Ok(Value::Status(cell.kind().map_or("none", Type::name)))
 }

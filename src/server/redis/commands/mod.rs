@@ -1,10 +1,16 @@
 //! The handlers of the command table, by family. Arity and roles are checked before they run.
+//!
+//! A handler that takes a `Cell` serves linearizable keys, and one that takes a `Context` the others.
 
 pub mod connection;
 pub mod expiry;
+pub mod hashes;
+pub mod info;
 pub mod keys;
+pub mod members;
 pub mod numbers;
 pub mod scan;
+pub mod scripting;
 pub mod server;
 pub mod sets;
 pub mod strings;
@@ -17,12 +23,12 @@ use super::reply::Value;
 use quorate_api::atomic::{Report, Status};
 
 /// Replies 1 if an atomic update was applied, and else 0.
-fn whether_applied(report: Report) -> Next {
-    reply(report.status == Status::Applied)
+fn whether_applied(report: Report) -> Value {
+    Value::from(report.status == Status::Applied)
 }
 
 /// The reply to a subcommand that has matched nothing: the help, or what is wrong with it.
-fn other_subcommand(command: &str, given: &[u8], usage: &[&'static str]) -> Next {
+pub fn other_subcommand(command: &str, given: &[u8], usage: &[&'static str]) -> Next {
     let name = keyword(given);
     if name == "help" {
         return reply(Value::Array(usage.iter().copied().map(Value::Status).collect()));

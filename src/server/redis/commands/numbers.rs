@@ -1,23 +1,21 @@
 //! The `INCR` family, on linearizable keys and on counters.
 
 use crate::redis::arguments::integer;
+use crate::redis::cell::{Cell, Replied};
 use crate::redis::context::{Context, Kind, call};
 use crate::redis::error::Error;
 use crate::redis::job::{Next, reply};
 use crate::redis::reply::Value;
+use crate::redis::suggestion;
 use bytes::Bytes;
 use quorate_api::Operation;
-use quorate_api::atomic::{Atomic, Status, Update};
+use quorate_api::atomic::{Atomic, Report, Status, Update};
 
 pub fn add(cx: &Context, key: &Bytes, by: i64) -> Next {
     match cx.kind(key) {
         Kind::Counter => add_to_counter(cx, key.clone(), by),
         Kind::Set => Err(Error::wrong_type()),
-        _ => cx.atomic(key, Atomic::new(Update::Add(by)), |report| match report.status {
-            Status::Applied => reply(Value::Integer(integer(&report.value.unwrap_or_default())?)),
-            Status::Overflow => Err(Error::new("increment or decrement would overflow")),
-            _ => Err(Error::not_an_integer()),
-        }),
+        _ => Err(suggestion::not_linearizable(cx)),
     }
 }
 
@@ -36,15 +34,44 @@ pub fn incrby(cx: &mut Context, arguments: &[Bytes]) -> Next {
 }
 
 pub fn decrby(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let by = integer(&arguments[1])?.checked_neg();
-    add(cx, &arguments[0], by.ok_or_else(|| Error::new("decrement would overflow"))?)
+    add(cx, &arguments[0], negated(&arguments[1])?)
 }
 
-pub fn incrbyfloat(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let atomic = Atomic::new(Update::AddFloat(arguments[1].clone()));
-    cx.atomic(&arguments[0], atomic, |report| match report.status {
-        Status::Applied => reply(report.value),
+fn negated(by: &[u8]) -> Result<i64, Error> {
+    integer(by)?.checked_neg().ok_or_else(|| Error::new("decrement would overflow"))
+}
+
+/// The sum of an addition. `no_number` is the error for a value that is none.
+pub fn sum(report: Report, no_number: fn() -> Error) -> Result<Bytes, Error> {
+    match report.status {
+        Status::Applied => Ok(report.value.unwrap_or_default()),
+        Status::Overflow => Err(Error::new("increment or decrement would overflow")),
+        _ => Err(no_number()),
+    }
+}
+
+pub fn float_sum(report: Report, no_number: &str) -> Result<Bytes, Error> {
+    match report.status {
+        Status::Applied => Ok(report.value.unwrap_or_default()),
         Status::Overflow => Err(Error::new("increment would produce NaN or Infinity")),
-        _ => Err(Error::new("value is not a valid float")),
-    })
+        _ => Err(Error::new(no_number)),
+    }
+}
+
+pub fn add_cell(cell: &mut Cell, by: i64) -> Replied {
+    let report = cell.update_string(&Atomic::new(Update::Add(by)))?;
+    integer(&sum(report, Error::not_an_integer)?).map(Value::Integer)
+}
+
+pub fn incrby_cell(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    add_cell(cell, integer(&arguments[1])?)
+}
+
+pub fn decrby_cell(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    add_cell(cell, negated(&arguments[1])?)
+}
+
+pub fn incrbyfloat(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    let report = cell.update_string(&Atomic::new(Update::AddFloat(arguments[1].clone())))?;
+    float_sum(report, "value is not a valid float").map(Value::Bulk)
 }

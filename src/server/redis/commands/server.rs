@@ -7,7 +7,7 @@ use crate::redis::error::Error;
 use crate::redis::glob::Glob;
 use crate::redis::job::{Next, reply};
 use crate::redis::reply::Value;
-use crate::redis::table::{Access, COMMANDS, Command, READ};
+use crate::redis::table::{Access, COMMANDS, Command, READ, Scope};
 use bytes::Bytes;
 use quorate_config::SyncPolicy;
 
@@ -32,7 +32,7 @@ pub fn command(_: &mut Context, arguments: &[Bytes]) -> Next {
         }
         ("getkeys", [name, ..]) => match Command::named(name) {
             None => Err(Error::new("Invalid command specified")),
-            Some(it) if it.key_positions() == [0; 3] => {
+            Some(it) if it.key_positions() == [0; 3] && it.scope != Scope::Declared => {
                 Err(Error::new("The command has no key arguments"))
             }
             Some(it) if !it.takes(rest.len()) => {
@@ -78,7 +78,7 @@ pub fn config(cx: &mut Context, arguments: &[Bytes]) -> Next {
     let mut settings = vec![
         ("appendonly", Value::bulk(if sync.is_some() { "yes" } else { "no" })),
         ("appendfsync", Value::bulk(fsync)),
-        ("databases", Value::bulk("1")),
+        ("databases", Value::bulk(if cx.node.redis_keyspace().is_some() { "16" } else { "1" })),
         ("maxmemory", Value::bulk("0")),
         ("maxmemory-policy", Value::bulk("noeviction")),
         ("proto-max-bulk-len", Value::bulk(cx.session.limits().argument_bytes.to_string())),
@@ -89,34 +89,12 @@ pub fn config(cx: &mut Context, arguments: &[Bytes]) -> Next {
     reply(Value::Map(settings))
 }
 
-pub fn info(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let (handle, stats) = (&cx.session.handle, cx.stats);
-    let server = [
-        format!("redis_version:{REDIS_VERSION}"),
-        "server_name:quorate".to_string(),
-        format!("quorate_version:{}", env!("CARGO_PKG_VERSION")),
-        format!("quorate_node:{}", handle.config.id),
-        "redis_mode:standalone".to_string(),
-        format!("process_id:{}", std::process::id()),
-        format!("tcp_port:{}", handle.config.listen_redis().map_or(0, |it| it.port())),
-        format!("uptime_in_seconds:{}", cx.now.mono_us / 1_000_000),
-    ];
-    let totals = [
-        format!("total_commands_processed:{}", stats.commands),
-        format!("total_error_replies:{}", stats.errors.iter().sum::<u64>()),
-    ];
-    let sections = [
-        ("Server", server.join("\r\n")),
-        ("Clients", format!("connected_clients:{}", stats.connections)),
-        ("Persistence", format!("loading:{}", u8::from(!handle.shared.is_open()))),
-        ("Stats", totals.join("\r\n")),
-        ("Replication", "role:master".to_string()),
-        ("Cluster", "cluster_enabled:0".to_string()),
-    ];
-    let is_named = |name: &str| arguments.iter().any(|it| it.eq_ignore_ascii_case(name.as_bytes()));
-    let has_all =
-        arguments.is_empty() || ["all", "default", "everything"].into_iter().any(is_named);
-    let chosen = sections.iter().filter(|(name, _)| has_all || is_named(name));
-    let texts = Vec::from_iter(chosen.map(|(name, lines)| format!("# {name}\r\n{lines}\r\n")));
-    reply(Value::Verbatim(texts.join("\r\n")))
+pub fn time(cx: &mut Context, _: &[Bytes]) -> Next {
+    reply(clock(cx.now.wall_us))
+}
+
+pub fn clock(now_us: u64) -> Value {
+    Value::Array(
+        [now_us / 1_000_000, now_us % 1_000_000].map(|it| Value::bulk(it.to_string())).into(),
+    )
 }

@@ -1,10 +1,11 @@
 //! Commands on the keys of `g_set` and `or_set` keyspaces.
 
+use super::hashes::Listing;
 use crate::redis::context::{Context, Continuation, Kind};
 use crate::redis::error::Error;
 use crate::redis::job::{Next, reply};
 use crate::redis::reply::Value;
-use crate::redis::suggestion::{self, Need};
+use crate::redis::suggestion;
 use bytes::Bytes;
 use quorate_api::Operation;
 use quorate_strategies::conflict::SetChange;
@@ -21,7 +22,7 @@ fn read(cx: &Context, key: &Bytes, then: impl Continuation<(Vec<String>, Bytes)>
 fn operands(cx: &Context, arguments: &[Bytes]) -> Result<(Bytes, BTreeSet<String>), Error> {
     let key = arguments[0].clone();
     if cx.kind(&key) != Kind::Set {
-        return Err(suggestion::keyspace(cx, &key, Need::Set));
+        return Err(suggestion::not_linearizable(cx));
     }
     let members: Result<_, _> =
         arguments[1..].iter().map(|it| String::from_utf8(it.to_vec())).collect();
@@ -57,4 +58,19 @@ pub fn sismember(cx: &mut Context, arguments: &[Bytes]) -> Next {
 
 pub fn scard(cx: &mut Context, arguments: &[Bytes]) -> Next {
     read(cx, &arguments[0], |_, (members, _)| reply(members.len()))
+}
+
+pub fn smismember(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    let wanted = arguments[1..].to_vec();
+    read(cx, &arguments[0], move |_, (members, _)| {
+        let has = |it: &Bytes| members.binary_search_by(|one| one.as_bytes().cmp(it)).is_ok();
+        reply(Value::Array(wanted.iter().map(|it| has(it).into()).collect()))
+    })
+}
+
+pub fn sscan(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    let listing = Listing::new(&arguments[1..], false)?;
+    read(cx, &arguments[0], move |_, (members, _)| {
+        reply(listing.page(members.into_iter().map(|it| (it.into(), Bytes::new())))?)
+    })
 }

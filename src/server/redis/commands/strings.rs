@@ -3,10 +3,13 @@
 use super::expiry::{ExpiryOption, Unit};
 use super::whether_applied;
 use crate::redis::arguments::{integer, keyword};
+use crate::redis::cell::{Cell, Replied};
+use crate::redis::collection::Type;
 use crate::redis::context::{Context, Kind};
 use crate::redis::error::{Error, Prefix};
 use crate::redis::job::{Next, each, reply};
 use crate::redis::reply::{OK, Value};
+use crate::redis::{program, suggestion};
 use bytes::Bytes;
 use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Status, Update};
@@ -29,20 +32,39 @@ pub fn get(cx: &mut Context, arguments: &[Bytes]) -> Next {
     read(cx, &arguments[0], Value::from)
 }
 
+pub fn get_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
+    cell.string().map(Value::from)
+}
+
 pub fn mget(_: &mut Context, keys: &[Bytes]) -> Next {
     fn one(cx: &mut Context, key: &[Bytes]) -> Next {
-        if cx.kind(&key[0]) == Kind::Set { reply(Value::Null) } else { get(cx, key) }
+        match cx.kind(&key[0]) {
+            Kind::Set => reply(Value::Null),
+            Kind::Linearizable => cx.read(&key[0], |_, mut answer| {
+                let string = answer.values.pop().filter(|it| Type::of(&it.payload) == Type::String);
+                reply(string.map(|it| it.payload.value))
+            }),
+            _ => get(cx, key),
+        }
     }
     each(keys.to_vec(), 1, one, |_, values| reply(Value::Array(values)))
+}
+
+pub fn mget_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
+    Ok(Value::Array(vec![cell.string().unwrap_or_default().into()]))
 }
 
 pub fn strlen(cx: &mut Context, arguments: &[Bytes]) -> Next {
     read(cx, &arguments[0], |value| value.unwrap_or_default().len().into())
 }
 
-pub fn getrange(cx: &mut Context, arguments: &[Bytes]) -> Next {
+pub fn strlen_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
+    Ok(cell.string()?.unwrap_or_default().len().into())
+}
+
+fn range(arguments: &[Bytes]) -> Result<impl FnOnce(Option<Bytes>) -> Value + use<>, Error> {
     let (start, end) = (integer(&arguments[1])?, integer(&arguments[2])?);
-    read(cx, &arguments[0], move |value| {
+    Ok(move |value: Option<Bytes>| {
         let value = value.filter(|_| !(end < start && start < 0)).unwrap_or_default();
         let length = value.len() as i64;
         let index = |at: i64| (if at < 0 { at + length } else { at }).clamp(0, length) as usize;
@@ -51,10 +73,18 @@ pub fn getrange(cx: &mut Context, arguments: &[Bytes]) -> Next {
     })
 }
 
-pub fn set(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let (key, value, mut options) = (&arguments[0], &arguments[1], arguments[2..].iter());
+pub fn getrange(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    read(cx, &arguments[0], range(arguments)?)
+}
+
+pub fn getrange_cell(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    Ok(range(arguments)?(cell.string()?))
+}
+
+/// What the arguments of `SET` ask for.
+fn set_options(arguments: &[Bytes], now_us: u64) -> Result<(Condition, bool, Expiry), Error> {
+    let (mut options, mut expiry) = (arguments[2..].iter(), ExpiryOption::default());
     let (mut condition, mut returns_previous) = (Condition::Always, false);
-    let mut expiry = ExpiryOption::default();
     while let Some(option) = options.next() {
         match (keyword(option).as_str(), &condition) {
             ("nx", Condition::Always | Condition::Absent) => condition = Condition::Absent,
@@ -67,15 +97,29 @@ pub fn set(cx: &mut Context, arguments: &[Bytes]) -> Next {
             (other, _) => expiry.choose_time(other, options.next())?,
         }
     }
-    let expiry = expiry.resolve(cx, "set")?;
-    if condition == Condition::Always && !returns_previous {
-        return put(cx, key, value, expiry);
+    Ok((condition, returns_previous, expiry.resolve(now_us, "set")?))
+}
+
+pub fn set(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    match set_options(arguments, cx.now.wall_us)? {
+        (Condition::Always, false, expiry) if expiry != Expiry::Keep => {
+            put(cx, &arguments[0], &arguments[1], expiry)
+        }
+        _ => suggestion::refuse(cx, arguments),
     }
-    let atomic = replace(value, expiry).only_if(condition).returning_previous(returns_previous);
-    cx.atomic(key, atomic, move |report| match report.status {
-        _ if returns_previous => reply(report.value),
-        Status::Applied => reply(OK),
-        _ => reply(Value::Null),
+}
+
+pub fn set_cell(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    let (condition, returns_previous, expiry) = set_options(arguments, cell.now_us())?;
+    if returns_previous || matches!(condition, Condition::Equals(_)) {
+        cell.string()?;
+    }
+    let atomic = replace(&arguments[1], expiry).only_if(condition);
+    let report = cell.update(&atomic.returning_previous(returns_previous))?;
+    Ok(match report.status {
+        _ if returns_previous => report.value.into(),
+        Status::Applied => OK,
+        _ => Value::Null,
     })
 }
 
@@ -99,9 +143,6 @@ fn check(cx: &Context, key: &[u8], value: &[u8]) -> Result<Kind, Error> {
 /// An unconditional write.
 fn put(cx: &Context, key: &Bytes, value: &Bytes, expiry: Expiry) -> Next {
     let kind = check(cx, key, value)?;
-    if kind == Kind::Linearizable || expiry == Expiry::Keep {
-        return cx.atomic(key, replace(value, expiry), |_| reply(OK));
-    }
     let ttl_ms = match expiry {
         Expiry::AfterMs(ms) => Some(ms),
         Expiry::AtMs(at_ms) => Some(at_ms.saturating_sub(cx.now_ms())),
@@ -120,7 +161,12 @@ fn put(cx: &Context, key: &Bytes, value: &Bytes, expiry: Expiry) -> Next {
 }
 
 pub fn setex(cx: &Context, arguments: &[Bytes], unit: Unit, command: &str) -> Next {
-    put(cx, &arguments[0], &arguments[2], unit.positive(cx, &arguments[1], command)?)
+    put(cx, &arguments[0], &arguments[2], unit.positive(cx.now.wall_us, &arguments[1], command)?)
+}
+
+pub fn setex_cell(cell: &mut Cell, arguments: &[Bytes], unit: Unit, command: &str) -> Replied {
+    let expiry = unit.positive(cell.now_us(), &arguments[1], command)?;
+    cell.update(&replace(&arguments[2], expiry)).map(|_| OK)
 }
 
 pub fn mset(cx: &mut Context, arguments: &[Bytes]) -> Next {
@@ -131,25 +177,30 @@ pub fn mset(cx: &mut Context, arguments: &[Bytes]) -> Next {
         check(cx, key, value)?;
         last.insert(&key[..], pair);
     }
-    each(last.into_values().flatten().cloned().collect(), 2, set, |_, _| reply(OK))
+    fn one(cx: &mut Context, pair: &[Bytes]) -> Next {
+        match cx.kind(&pair[0]) {
+            Kind::Linearizable => program::run_command(cx, "set", pair),
+            _ => set(cx, pair),
+        }
+    }
+    each(last.into_values().flatten().cloned().collect(), 2, one, |_, _| reply(OK))
 }
 
-pub fn setnx(cx: &mut Context, arguments: &[Bytes]) -> Next {
+pub fn setnx(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
     let atomic = replace(&arguments[1], Expiry::Default).only_if(Condition::Absent);
-    cx.atomic(&arguments[0], atomic, whether_applied)
+    cell.update(&atomic).map(whether_applied)
 }
 
-pub fn getset(cx: &mut Context, arguments: &[Bytes]) -> Next {
+pub fn getset(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
     let atomic = replace(&arguments[1], Expiry::Default).returning_previous(true);
-    cx.atomic(&arguments[0], atomic, |report| reply(report.value))
+    Ok(cell.update_string(&atomic)?.value.into())
 }
 
-pub fn getdel(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let atomic = Atomic::new(Update::Delete).returning_previous(true);
-    cx.atomic(&arguments[0], atomic, |report| reply(report.value))
+pub fn getdel(cell: &mut Cell, _: &[Bytes]) -> Replied {
+    Ok(cell.update_string(&Atomic::new(Update::Delete).returning_previous(true))?.value.into())
 }
 
-pub fn append(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    let atomic = Atomic::new(Update::Append(arguments[1].clone()));
-    cx.atomic(&arguments[0], atomic, |report| reply(report.length as usize))
+pub fn append(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
+    let report = cell.update_string(&Atomic::new(Update::Append(arguments[1].clone())))?;
+    Ok((report.length as usize).into())
 }

@@ -1,0 +1,74 @@
+//! `quorate redis`, and the flags of `serve` and `dev` for Redis applications.
+
+use super::access::ClusterArgs;
+use super::{keyspace, print_result};
+use quorate_api::keyspace::Keyspace;
+use quorate_client::Client;
+use quorate_config::Override;
+use serde_json::json;
+use std::process::ExitCode;
+
+/// Set a cluster up for Redis applications
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    /// Add the databases 1 to 15, whose keys are all linearizable. Database 0 keeps its keys
+    Enable {
+        /// Store their keys under this prefix, which no key may have yet [default: redis/]
+        #[arg(long, value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        prefix: Option<String>,
+        #[command(flatten)]
+        access: ClusterArgs,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+#[group(skip)]
+pub struct Flags {
+    /// Give a new cluster 16 Redis databases whose keys are all linearizable
+    #[arg(long, value_parser = ["redis"])]
+    profile: Option<String>,
+    /// What becomes of a Redis MULTI block with several keys; `batch` runs it atomically per key
+    /// [default: refuse]
+    #[arg(long, value_name = "MODE", value_parser = ["refuse", "batch"])]
+    redis_multi: Option<String>,
+}
+
+impl Flags {
+    pub fn overrides(&self) -> impl Iterator<Item = Override> {
+        let all = [("cluster.profile", &self.profile), ("cluster.redis_multi", &self.redis_multi)];
+        all.into_iter().filter_map(|(path, value)| Some(Override::new(path, value.clone()?)))
+    }
+}
+
+pub fn run(args: Args) -> anyhow::Result<ExitCode> {
+    let Command::Enable { prefix, access } = args.command;
+    let mut new = Keyspace::for_redis(false);
+    new.prefix = prefix.clone().unwrap_or(new.prefix);
+    let enable = async |client: &Client| {
+        let is_meant = |it: &Keyspace| {
+            it.redis_databases().is_some()
+                && prefix.as_ref().is_none_or(|given| *given == it.prefix)
+        };
+        match client.keyspaces().await.map_err(|it| it.to_string())?.into_iter().find(is_meant) {
+            Some(existing) => Ok(existing),
+            None => client.create_keyspace(&new).await.map(|()| new.clone()).map_err(|it| {
+                format!("{it}. The databases are a keyspace, and `--prefix` sets its prefix")
+            }),
+        }
+    };
+    let keyspace = match access.as_operator(async |it: &Client| access.within(enable(it)).await)? {
+        Ok(Ok(keyspace)) => keyspace,
+        Ok(Err(why)) | Err(why) => return keyspace::refused(&access, &why),
+    };
+    let first = keyspace.redis_databases().and_then(Iterator::min).unwrap_or_default();
+    let text =
+        || format!("the Redis databases {first} to 15 are stored under {:?}\n", keyspace.prefix);
+    print_result(access.json, || json!(keyspace), text)?;
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,46 @@
+"""Usage: python django_site.py BACKEND URL. A site's cache and logins. Run by test_libraries.py."""
+
+import sys
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+import django
+from django.conf import settings
+
+BACKEND, URL = sys.argv[1:]
+settings.configure(
+    SECRET_KEY="test",
+    CACHES={"default": {"BACKEND": BACKEND, "LOCATION": URL}},
+    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
+    INSTALLED_APPS=[f"django.contrib.{it}" for it in ["auth", "contenttypes", "sessions"]],
+    SESSION_ENGINE="django.contrib.sessions.backends.cache",
+)
+django.setup()
+
+from django.contrib.auth import get_user, get_user_model  # noqa: E402
+from django.core.cache import cache  # noqa: E402
+from django.core.management import call_command  # noqa: E402
+from django.test import Client  # noqa: E402
+
+expect = unittest.TestCase().assertEqual
+
+expect([cache.add("new", it, 9000) for it in "ab"], [True, False])
+cache.set_many({"a": [1], "b": "two"}, 9000)
+expect(cache.get_many(["a", "b", "c"]), {"a": [1], "b": "two"})
+expect((cache.touch("a", None), cache.touch("c"), cache.get_or_set("c", 3)), (True, False, 3))
+cache.set("hits", 0)
+with ThreadPoolExecutor(8) as pool:
+    expect(sorted(pool.map(lambda _: cache.incr("hits"), range(400))), list(range(1, 401)))
+if hasattr(cache, "lock"):
+    with cache.lock("job", timeout=9000):
+        expect(cache.lock("job").acquire(blocking=False), False)
+    expect((cache.ttl("a"), cache.delete_pattern("[ab]")), (None, 2))
+
+call_command("migrate", verbosity=0)
+get_user_model().objects.create_user("ada", password="secret")
+browser = Client()
+expect(browser.login(username="ada", password="secret"), True)
+expect(get_user(browser).username, "ada")
+cache.clear()
+expect(get_user(browser).is_authenticated, False)
+print("OK")
