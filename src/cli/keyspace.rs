@@ -93,6 +93,10 @@ fn create(args: Create) -> anyhow::Result<ExitCode> {
             new.prefix
         ));
     }
+    if new.holds_database_zero() {
+        say("warning: Redis clients will see only the keys of this keyspace; to keep those of \
+             database 0, `quorate redis enable` adds only the others");
+    }
     let create = async |client: &Client| {
         let warnings = guarantees::weakened_by(client, |it| it.keyspaces.push(new.clone())).await;
         client.create_keyspace(&new).await.map(|()| guarantees::warn(&warnings))

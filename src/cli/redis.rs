@@ -20,7 +20,7 @@ enum Command {
     /// Add the databases 1 to 15, whose keys are all linearizable. Database 0 keeps its keys
     Enable {
         /// Store their keys under this prefix, which no key may have yet [default: redis/]
-        #[arg(long, value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        #[arg(long, value_parser = prefix)]
         prefix: Option<String>,
         #[command(flatten)]
         access: ClusterArgs,
@@ -46,20 +46,29 @@ impl Flags {
     }
 }
 
+/// Otherwise ordinary keys could begin with it by chance.
+fn prefix(text: &str) -> Result<String, String> {
+    let is_valid = text.ends_with(['/', ':']);
+    is_valid.then(|| text.to_string()).ok_or("allowed: a prefix that ends with `/` or `:`".into())
+}
+
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Command::Enable { prefix, access } = args.command;
     let mut new = Keyspace::for_redis(false);
     new.prefix = prefix.clone().unwrap_or(new.prefix);
     let enable = async |client: &Client| {
-        let is_meant = |it: &Keyspace| {
-            it.redis_databases().is_some()
-                && prefix.as_ref().is_none_or(|given| *given == it.prefix)
-        };
-        match client.keyspaces().await.map_err(|it| it.to_string())?.into_iter().find(is_meant) {
-            Some(existing) => Ok(existing),
-            None => client.create_keyspace(&new).await.map(|()| new.clone()).map_err(|it| {
-                format!("{it}. The databases are a keyspace, and `--prefix` sets its prefix")
-            }),
+        let all = client.keyspaces().await.map_err(|it| it.to_string())?;
+        match all.into_iter().find(|it| it.redis_databases().is_some()) {
+            Some(it) if prefix.as_ref().is_none_or(|given| *given == it.prefix) => Ok(it),
+            Some(Keyspace { name, prefix, .. }) => Err(format!(
+                "the databases are stored under {prefix:?}; to choose another prefix, first run \
+                 `quorate keyspace drop {name}`"
+            )),
+            None => client
+                .create_keyspace(&new)
+                .await
+                .map(|()| new.clone())
+                .map_err(|it| it.to_string()),
         }
     };
     let keyspace = match access.as_operator(async |it: &Client| access.within(enable(it)).await)? {

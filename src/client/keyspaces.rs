@@ -2,7 +2,7 @@
 
 use super::{Client, ClientError, tasks};
 use quorate_api::cluster::{Agreement, CLUSTER_STATE};
-use quorate_api::keyspace::{KEYSPACES, Keyspace};
+use quorate_api::keyspace::Keyspace;
 use quorate_strategies::NodeId;
 use quorate_wire::{Ask, Told};
 use std::time::{Duration, Instant};
@@ -27,7 +27,7 @@ impl Client {
     /// # Errors
     /// If it is invalid, if keys with its prefix exist, or if a member is down.
     pub async fn create_keyspace(&self, keyspace: &Keyspace) -> Result<(), ClientError> {
-        let (node, _) = self.await_feature(KEYSPACES).await?;
+        let (node, _) = self.await_feature(keyspace.feature()).await?;
         let routing = self.shared.routing.load_full();
         let asked = routing.node(node).ok_or(ClientError::NoMember { tried: node.to_string() })?;
         let question = Ask::CreateKeyspace(keyspace.clone().into());

@@ -152,3 +152,23 @@ fn backups_and_exports_keep_types_expiry_and_databases() {
         );
     }
 }
+
+#[test]
+fn a_restore_neither_hides_database_zero_nor_fills_an_invisible_one() {
+    let ((profile, ports), (plain, others)) = (start(1, PROFILE), start(1, "engine: lsm"));
+    Client::new(ports[0]).expect("SET zero 0 => +OK; SELECT 1 => +OK; SET one 1 => +OK");
+    Client::new(others[0]).expect("SET mine 2 => +OK");
+    let folder = tempfile::tempdir().unwrap();
+    let [of_profile, of_plain] = ["a", "b"].map(|it| folder.path().join(it).display().to_string());
+    quorate(&profile, &["backup", &of_profile]);
+    // Before and after the cluster has databases 1 to 15.
+    for _ in 0..2 {
+        let said = quorate(&plain, &["restore", &of_profile]);
+        assert!(said.contains("nothing was restored") && said.contains("database 0"), "{said}");
+        quorate(&plain, &["restore", &of_profile, "--prefix", "redis/1/"]);
+        Client::new(others[0]).expect("KEYS * => [mine]; SELECT 1 => +OK; GET one => 1");
+    }
+    quorate(&plain, &["backup", &of_plain]);
+    let said = quorate(&profile, &["restore", &of_plain]);
+    assert!(said.contains("warning: keys such as `mine` were in Redis database 0"), "{said}");
+}

@@ -27,6 +27,29 @@ impl Keyspace {
         Some(first as u8..=LAST)
     }
 
+    /// The feature without which it cannot be created. An older node would take the keys of the
+    /// Redis databases for those of database 0.
+    #[doc(hidden)]
+    pub fn feature(&self) -> &'static str {
+        if self.redis_databases().is_some() { REDIS } else { super::KEYSPACES }
+    }
+
+    /// Whether it hides all other keys from Redis clients.
+    pub fn holds_database_zero(&self) -> bool {
+        self.redis_databases().is_some_and(|it| it.contains(&0))
+    }
+
+    /// The Redis database of a stored key, in a cluster with this keyspace of databases.
+    #[doc(hidden)]
+    pub fn database_of(key: &[u8], databases: Option<&Keyspace>) -> Option<u8> {
+        let Some(keyspace) = databases else { return Some(0) };
+        let mut all = keyspace.redis_databases()?;
+        match key.strip_prefix(keyspace.prefix.as_bytes()) {
+            Some(rest) => all.find(|number| rest.starts_with(format!("{number}/").as_bytes())),
+            None => (!all.contains(&0)).then_some(0),
+        }
+    }
+
     /// The definition with which a cluster that may have keys in database 0 adds it.
     #[doc(hidden)]
     pub fn sparing_database_zero(self) -> Keyspace {

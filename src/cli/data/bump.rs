@@ -66,7 +66,7 @@ fn linearizable_prefixes(keyspaces: &[Keyspace]) -> Option<String> {
 pub fn warn_of_fencing(bump: &Bump, keyspaces: &[Keyspace]) {
     let Some(prefixes) = linearizable_prefixes(keyspaces) else { return };
     let cure = match bump.is_empty() {
-        true => "`--bump PREFIX=N` raises counters",
+        true => "`--bump PREFIX=N` raises every number under PREFIX, so name only their counters",
         false => "`--bump` raises only the counters that still exist",
     };
     say(format!(

@@ -1,6 +1,7 @@
 //! `quorate restore`. It reads the backup twice: to check all of it, and then to write it.
 
 mod checks;
+mod databases;
 mod restorer;
 mod selection;
 mod tally;

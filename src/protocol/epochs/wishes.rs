@@ -9,7 +9,7 @@ use crate::view::View;
 use crate::{ClientTag, Effect, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::cluster::Agreement;
-use quorate_api::keyspace::{Creation, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Obstacle, REDIS};
+use quorate_api::keyspace::{Creation, KEYSPACE_CHANGES, Keyspace, Obstacle};
 use quorate_api::{Failure, Reply};
 
 /// The ticket with which [`storage::REFUSED`] is loaded.
@@ -55,11 +55,6 @@ struct Wish {
     propose_at_us: u64,
 }
 
-/// An older node would take the keys of the Redis databases for those of database 0.
-fn feature_for(keyspace: &Keyspace) -> &'static str {
-    if keyspace.redis_databases().is_some() { REDIS } else { KEYSPACES }
-}
-
 impl Epochs {
     /// Begins to create these keyspaces of the node file.
     pub fn declare_keyspaces(&mut self, now_us: u64, keyspaces: &[Keyspace]) {
@@ -81,7 +76,7 @@ impl Epochs {
             return Some(format!("ignores a keyspace of its file: {why}"));
         }
         let keyspace = &open.iter().find(|it| it.tag.is_none())?.keyspace;
-        let (name, why) = (&keyspace.name, self.hindrance(view, feature_for(keyspace))?);
+        let (name, why) = (&keyspace.name, self.hindrance(view, keyspace.feature())?);
         Some(format!("waits to create keyspace `{name}` of its file: {why}"))
     }
 
@@ -214,7 +209,7 @@ impl Epochs {
             Some(passing) => return Err(unavailable(passing.to_string(), false)),
             None => {}
         }
-        let hindrance = self.hindrance(view, feature_for(keyspace));
+        let hindrance = self.hindrance(view, keyspace.feature());
         if self.fenced().is_some() && hindrance.is_none() {
             wish.since_us = wish.since_us.max(view.now_us);
         } else if wish.tag.is_some() && view.now_us > wish.since_us + patience_us(view) {

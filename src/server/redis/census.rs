@@ -1,9 +1,9 @@
 //! Estimates the keys of each database for `INFO`, from the first page of a scan.
 
 use super::context::Context;
-use super::databases;
 use super::job::{Next, Step};
 use bytes::Bytes;
+use quorate_api::keyspace::Keyspace;
 use quorate_api::scan::{Detail, Page, Scan};
 use quorate_api::{Operation, Reply, Request};
 use quorate_protocol::cursor;
@@ -59,7 +59,9 @@ fn lines(cx: &Context, page: &Page) -> Vec<String> {
     };
     let mut all = BTreeMap::<u8, Counts>::new();
     for entry in &page.entries {
-        let Some(number) = databases::of_key(cx.node, &entry.key) else { continue };
+        let Some(number) = Keyspace::database_of(&entry.key, cx.node.redis_keyspace()) else {
+            continue;
+        };
         let counts = all.entry(number).or_default();
         counts.keys += 1;
         if let Some(at_ms) = entry.answer.values.first().and_then(|it| it.payload.expires_at_ms) {

@@ -37,9 +37,7 @@ impl Database {
 
     /// The keys of all databases.
     pub fn all(node: &Node) -> Database {
-        let keyspace = node.redis_keyspace();
-        let maps_zero =
-            keyspace.filter(|it| it.redis_databases().is_some_and(|it| it.contains(&0)));
+        let maps_zero = node.redis_keyspace().filter(|it| it.holds_database_zero());
         Database {
             prefix: maps_zero.map(|it| it.prefix.clone().into()).unwrap_or_default(),
             skipped: None,
@@ -54,15 +52,5 @@ impl Database {
     pub fn name<'a>(&self, key: &'a [u8]) -> Option<&'a [u8]> {
         let is_skipped = self.skipped.as_ref().is_some_and(|it| key.starts_with(it));
         key.strip_prefix(&self.prefix[..]).filter(|_| !is_skipped)
-    }
-}
-
-/// The database of a stored key.
-pub fn of_key(node: &Node, key: &[u8]) -> Option<u8> {
-    let Some(keyspace) = node.redis_keyspace() else { return Some(0) };
-    let mut all = keyspace.redis_databases()?;
-    match key.strip_prefix(keyspace.prefix.as_bytes()) {
-        Some(rest) => all.find(|number| rest.starts_with(format!("{number}/").as_bytes())),
-        None => (!all.contains(&0)).then_some(0),
     }
 }

@@ -107,7 +107,12 @@ fn check(cx: &mut Context, command: &Command, request: &mut [Bytes]) -> Result<(
         if added > 0 {
             *key = database.stored(key);
         }
-        caller.check_key(role, key)?;
+        caller.check_key(role, key).map_err(|denied| match Error::from(denied) {
+            Error { prefix: prefix @ Prefix::NoPerm, message } if added > 0 => {
+                prefix.with(format!("{message}; roles apply to the stored key, '{}'", shown(key)))
+            }
+            other => other,
+        })?;
         if !(1..=most).contains(&key.len()) {
             let (least, most) = (usize::from(added == 0), most.saturating_sub(added));
             let found = key.len() - added;

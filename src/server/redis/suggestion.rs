@@ -24,7 +24,7 @@ pub fn not_linearizable(cx: &Context) -> Error {
     };
     Error::new(format!(
         "this command needs a linearizable key: {first}use one of the databases 1 to 15 \
-         (redis://HOST:PORT/1), where all keys are. The keys of database 0 stay there"
+         (redis://HOST:PORT/1), whose keys are all linearizable. Existing keys stay in database 0"
     ))
 }
 

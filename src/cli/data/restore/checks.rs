@@ -1,6 +1,6 @@
 //! All that can refuse a restore, checked before it creates a keyspace or writes a key.
 
-use super::Args;
+use super::{Args, databases};
 use crate::cli::data::archive::Archive;
 use crate::cli::data::key::fresh_stamp;
 use crate::cli::data::scan::escaped;
@@ -45,6 +45,8 @@ pub fn plan(session: &Arc<Session>, archive: &Archive, args: &Args) -> anyhow::R
     let mut needed = manifest.schema.keyspaces.clone();
     needed.retain(|it| args.selection.reaches(it, &manifest.source.prefix));
     let present = target.schema.clone();
+    let needed =
+        Vec::from_iter(needed.into_iter().map(|it| databases::suited(session, &present, it)));
     let missing = target.schema.adopt(&needed)?;
     args.bump.check(&target.schema.keyspaces)?;
     args.bump.prefixes().try_for_each(|prefix| check_role(&target, prefix))?;
@@ -74,12 +76,14 @@ fn check_records(
 ) -> anyhow::Result<Extremes> {
     let (mut unmatched, mut found) = (args.selection.clone(), Extremes::default());
     let (kinds, mut latest) = (target.kinds(), fresh_stamp().time);
+    let mut databases = databases::Check::new(&archive.manifest.schema, &target.schema);
     super::read(archive, "checked", |key, record| {
         if !args.selection.has(&key) {
             return Ok(());
         }
         unmatched.remove_matching(&key);
         check_role(target, &key)?;
+        databases.key(&key)?;
         let (was, is) = (archive.manifest.schema.describe(&key), target.schema.describe(&key));
         ensure!(
             was == is,

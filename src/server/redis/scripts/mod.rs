@@ -11,6 +11,7 @@ mod values;
 
 pub use cache::{Cache, digest};
 
+use super::arguments::shown;
 use super::cell::{Cell, Replied};
 use super::error::Error;
 use super::reply::Value;
@@ -20,12 +21,16 @@ use bytes::Bytes;
 use mlua::chunk::ChunkMode;
 use mlua::debug::HookTriggers;
 use mlua::{Function, Lua, LuaOptions, LuaString, StdLib, Variadic, VmState};
+use std::borrow::Cow;
 use std::sync::OnceLock;
 
 /// The time to compile grows with the square of some scripts' length.
 pub const SOURCE_BYTES: usize = 64 << 10;
 /// The time limit is checked after so many instructions. Each can copy all memory of the script.
 const INSTRUCTIONS: u32 = 32;
+
+const FLAGS: [&str; 5] =
+    ["no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"];
 
 #[derive(Clone)]
 pub struct Script {
@@ -41,7 +46,7 @@ pub struct Script {
 impl Script {
     /// The caller must undo its writes if the reply is an error.
     pub fn run(&self, cell: &mut Cell, limit: &Limit, most_bytes: usize) -> Replied {
-        let replied = self.interpret(cell, limit, most_bytes);
+        let replied = self.without_shebang()?.interpret(cell, limit, most_bytes);
         limit.check()?;
         replied.map_err(|error| match error {
             mlua::Error::MemoryError(_) => Error::new(format!(
@@ -53,6 +58,29 @@ impl Script {
             }
             other => Error::new(values::reason(&other)),
         })
+    }
+
+    /// The first line may be `#!lua`, with flags. Only `no-writes` has a meaning here.
+    fn without_shebang(&self) -> Result<Cow<'_, Script>, Error> {
+        if !self.source.starts_with(b"#!") {
+            return Ok(Cow::Borrowed(self));
+        }
+        let end = memchr::memchr(b'\n', &self.source).unwrap_or(self.source.len());
+        let line = String::from_utf8_lossy(&self.source[..end]);
+        let flags = match Vec::from_iter(line.split_whitespace())[..] {
+            ["#!lua"] => Some(""),
+            ["#!lua", option] => option.strip_prefix("flags="),
+            _ => None,
+        };
+        let flags = flags.map(|it| Vec::from_iter(it.split_terminator(',')));
+        let Some(flags) = flags.filter(|all| all.iter().all(|it| FLAGS.contains(it))) else {
+            let (line, all) = (shown(line.as_bytes()), FLAGS.join(","));
+            return Err(Error::new(format!(
+                "the first line is `{line}`; allowed: `#!lua flags={all}`"
+            )));
+        };
+        let only_reads = self.only_reads || flags.contains(&"no-writes");
+        Ok(Cow::Owned(Script { source: self.source.slice(end..), only_reads, ..self.clone() }))
     }
 
     fn interpret(&self, cell: &mut Cell, limit: &Limit, most_bytes: usize) -> mlua::Result<Value> {
@@ -94,7 +122,8 @@ impl Script {
 
     /// `redis.call`
     fn call(&self, cell: &mut Cell, request: &[Bytes]) -> Replied {
-        let unknown = || Error::new("Unknown command called from script");
+        let unknown =
+            || Error::new(format!("Unknown command called from script: '{}'", shown(&request[0])));
         let command = Command::named(&request[0]).ok_or_else(unknown)?;
         if !command.takes(request.len()) {
             return Err(Error::new("Wrong number of args calling command from script"));

@@ -37,6 +37,9 @@ fn the_replaced_functions_work_as_those_of_lua() {
             "return cjson.encode(cjson.decode('{\"a\":[1.5,\"/\",null]}'))",
             "$21|{\"a\":[1.5,\"\\/\",null]}|",
         ),
+        ("#!lua\nerror('x')", "-ERR user_script:2: x|"),
+        ("#!lua flags=no-writes,allow-oom\r\nreturn #redis.pcall('del', 'k').err > 0", ":1|"),
+        ("redis.call('zadd', 'k')", "-ERR Unknown command called from script: 'zadd'|"),
         ("error('x')", "-ERR user_script:1: x|"),
         ("error(redis.error_reply('OWN a\\r\\nb'))", "-OWN a  b|"),
     ] {
