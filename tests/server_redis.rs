@@ -253,7 +253,8 @@ fn a_client_that_does_not_read_waits_and_loses_nothing() {
     (0..2_000).for_each(|_| assert_eq!(slow.reply().len(), 50_000));
     assert_eq!([slow.reply(), slow.reply()], ["+OK", "closed"]);
 
-    other.expect(&format!("MGET{} => -ERR the reply exceeds 16 MiB…", " k".repeat(2_000)));
+    let keys = " k".repeat(2_000);
+    other.expect(&format!("MGET{keys} => -ERR invalid request: the reply exceeds 16 MiB…"));
     // Each may hold a MiB before its reads are refused.
     let mut hoarders = [ports[0]; 48].map(Client::new);
     hoarders.iter_mut().for_each(|it| it.send(&"GET k\r\n".repeat(2_000)));
@@ -310,7 +311,7 @@ fn a_scan_of_key_ranges_is_in_order_however_long_the_common_prefix() {
     let long = (0..9_000).map(|it| format!("{}{it:04}", "tenant/42/".repeat(90)));
     let keys = Vec::from_iter(["a".into()].into_iter().chain(long).chain(["z".into()]));
     let mut client = Client::new(ports[0]);
-    keys.chunks(1_000).for_each(|it| client.expect(&format!("MSET {} v => +OK", it.join(" v "))));
+    keys.chunks(50).for_each(|it| client.expect(&format!("MSET {} v => +OK", it.join(" v "))));
     let (mut cursor, mut found) = ("0".to_string(), Vec::new());
     while found.is_empty() || cursor != "0" {
         let reply = client.ask(&format!("SCAN {cursor}")).replace(['[', ']'], "");

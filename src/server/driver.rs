@@ -200,13 +200,8 @@ impl Driver {
                 self.node.prepared(self.now, round, &mut self.state.effects)
             }
             Inbound::Shed(count) => self.state.sessions.shed(count - self.state.redis.shed(count)),
-            Inbound::Peer { mut stream, frames, first, certified } => {
-                let place = self.peers.next_incoming();
-                self.watch(&mut stream, Owner::Incoming(place));
-                self.peers.accept(Socket::new(stream, frames), certified);
-                let taken = self.take_messages(place, first);
-                let taken = taken.and_then(|()| self.take_frames(place));
-                self.or_refuse(place, taken.map(|()| true));
+            Inbound::Peer { stream, frames, first, certified } => {
+                self.accept_peer(Socket::new(stream, frames), first, certified)
             }
             Inbound::Connected(mut connected) => {
                 if let Some(number) = self.peers.number(connected.to) {

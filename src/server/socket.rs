@@ -96,7 +96,7 @@ impl Stream {
 }
 
 pub struct Socket {
-    stream: Stream,
+    pub stream: Stream,
     pub frames: Frames,
     /// The frame that is being sent, and how much of it the socket has taken.
     frame: Batch,

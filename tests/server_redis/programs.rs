@@ -29,7 +29,7 @@ fn databases_are_apart_from_each_other_and_from_other_keys() {
         quorate(&cluster, &["keyspace", "alter", "redis:0-15", "--rename", "a"])
             .contains("no keyspace is renamed")
     );
-    assert_eq!(cluster.request(1, "GET", "/v1/kv/redis/0/k", &[], b"").status, 200);
+    assert_eq!(cluster.request(1, "GET", "/v1/kv/redis%2F0%2Fk", &[], b"").status, 200);
     Client::new(ports[0]).expect("FLUSHALL => +OK; DBSIZE => :0");
     assert_eq!(cluster.request(1, "GET", "/v1/kv/k", &[], b"").status, 200);
 }
@@ -62,7 +62,8 @@ fn a_block_runs_whole_on_one_key_or_not_at_all() {
         MULTI => +OK; INCR n => +QUEUED; INCR m => -ERR the block uses several keys…
         EXEC => -EXECABORT…; MULTI => +OK; INCR n => +QUEUED; FLUSHDB => -ERR…; EXEC => -EXECABORT…
         MULTI => +OK; INCR n => +QUEUED; DISCARD => +OK; MULTI => +OK; EXEC => []
-        WATCH n m => -ERR WATCH guards one key…; MULTI => +OK; INCR n => +QUEUED; EXEC => -EXECABORT…
+        WATCH n m => -ERR WATCH guards one key…
+        MULTI => +OK; INCR n => +QUEUED; EXEC => -EXECABORT…
         WATCH m => +OK; MULTI => +OK; INCR n => +QUEUED; EXEC => -EXECABORT…
         WATCH n => +OK; MULTI => +OK; INCR n => +QUEUED; EXEC => [:2]
         WATCH n => +OK; INCR n => :3; MULTI => +OK; INCR n => +QUEUED; EXEC => *-1; WATCH m => +OK",
@@ -126,7 +127,8 @@ fn pipelined_commands_share_rounds_in_their_order() {
 fn backups_and_exports_keep_types_expiry_and_databases() {
     let (source, ports) = start(1, PROFILE);
     Client::new(ports[0]).expect(
-        "HSET h a 1 \"\\xff\" 2 => :2; EXPIREAT h 9999999999 => :1; SELECT 3 => +OK; SADD s a => :1",
+        "HSET h a 1 \"\\xff\" 2 => :2; EXPIREAT h 9999999999 => :1
+        SELECT 3 => +OK; SADD s a => :1",
     );
     let folder = tempfile::tempdir().unwrap();
     for (save, load, settings) in
@@ -148,7 +150,8 @@ fn backups_and_exports_keep_types_expiry_and_databases() {
         }
         println!("{}", quorate(&target, &[load, path]));
         Client::new(ports[0]).expect(
-            "HGET h \"\\xff\" => 2; EXPIRETIME h => :9999999999; SELECT 3 => +OK; SMEMBERS s => [a]",
+            "HGET h \"\\xff\" => 2; EXPIRETIME h => :9999999999
+            SELECT 3 => +OK; SMEMBERS s => [a]",
         );
     }
 }

@@ -12,12 +12,13 @@ use super::recovery::dismissal;
 use super::{Driver, ROUND};
 use crate::ServeError;
 use crate::inbox::SessionId;
-use crate::socket::{READ_BYTES, Stream};
+use crate::socket::{READ_BYTES, Socket, Stream};
 use crate::waiting::{Waiter, detach};
 use mio::{Events, Interest, Poll, Token};
 use quorate_api::{Failure, Header, Message};
 use quorate_protocol::Input;
 use quorate_protocol::topology::{ClusterState, EpochState};
+use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frame, Kind};
 use quorate_wire::{BATCH_REQUESTS, Malformed, hello};
 use rustix::event::{PollFd, PollFlags, Timespec};
@@ -245,8 +246,16 @@ impl Driver {
         }
     }
 
+    pub(super) fn accept_peer(&mut self, mut socket: Socket, first: Frame, named: Option<NodeId>) {
+        let place = self.peers.next_incoming();
+        self.watch(&mut socket.stream, Owner::Incoming(place));
+        self.peers.accept(socket, named);
+        let taken = self.take_messages(place, first).and_then(|()| self.take_frames(place));
+        self.or_refuse(place, taken.map(|()| true));
+    }
+
     /// Closes the connection of a peer after an error.
-    pub(super) fn or_refuse(&mut self, place: usize, taken: io::Result<bool>) -> bool {
+    fn or_refuse(&mut self, place: usize, taken: io::Result<bool>) -> bool {
         taken.unwrap_or_else(|error| {
             if error.kind() == io::ErrorKind::InvalidData {
                 tracing::warn!("refused a link: {error}");
@@ -293,7 +302,7 @@ impl Driver {
     }
 
     /// Takes the frames that a peer has sent.
-    pub(super) fn take_frames(&mut self, place: usize) -> io::Result<()> {
+    fn take_frames(&mut self, place: usize) -> io::Result<()> {
         while let Some(frame) = self.peers.next_frame(place)? {
             self.take_messages(place, frame)?;
         }
@@ -311,7 +320,7 @@ impl Driver {
         Err(dismissal(&EpochState::new(members, self.identity.agreement())))
     }
 
-    pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
+    fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
         self.peers.check_certificate(place, header.from)?;
         let mut messages = Vec::with_capacity(32);

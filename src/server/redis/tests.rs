@@ -122,7 +122,8 @@ proptest! {
     ) {
         let mut hash = Collection::decode(Type::Hash, Bytes::new()).unwrap();
         for (fields, value) in edits {
-            let (fields, before) = (Vec::from_iter(fields.into_iter().map(Bytes::from)), hash.encode());
+            let fields = Vec::from_iter(fields.into_iter().map(Bytes::from));
+            let before = hash.encode();
             if let Some(value) = value.map(Bytes::from) {
                 let inserted = hash.insert_all(fields.iter().map(|it| (it, value.clone())), 70);
                 prop_assert!(inserted.is_ok() || hash.encode() == before);

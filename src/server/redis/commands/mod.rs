@@ -1,6 +1,7 @@
 //! The handlers of the command table, by family. Arity and roles are checked before they run.
 //!
-//! A handler that takes a `Cell` serves linearizable keys, and one that takes a `Context` the others.
+//! A handler that takes a `Cell` serves linearizable keys, and one that takes a `Context` all
+//! others.
 
 pub mod connection;
 pub mod expiry;

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use model::{Span, State};
 use quorate_api::{Failure, Operation, Outcome, Reply};
 use quorate_protocol::ClientTag;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::{BTreeMap, BinaryHeap};
 
 /// The most states that one search generates.
 const BUDGET: usize = 100_000;
@@ -55,6 +55,31 @@ pub enum Verdict {
     Linearizable,
     Undecided,
     Violated(String),
+}
+
+/// The places that a search has reached.
+#[derive(Default)]
+struct Visited {
+    /// By the state and the answered calls that were placed: the sets of the other placed calls.
+    unanswered: BTreeMap<(State, Vec<bool>), Vec<Vec<usize>>>,
+    count: usize,
+}
+
+impl Visited {
+    /// Returns whether it is new. A call of unknown outcome need never be placed, so a place that
+    /// has used more of them than an equal one leads to nothing new.
+    fn insert(&mut self, calls: &[&Call], state: &State, placed: &[bool]) -> bool {
+        let used = (0..calls.len()).filter(|it| placed[*it] && calls[*it].reply.is_none());
+        let (used, mut answered) = (Vec::from_iter(used), placed.to_vec());
+        used.iter().for_each(|it| answered[*it] = false);
+        let known = self.unanswered.entry((state.clone(), answered)).or_default();
+        if known.iter().any(|earlier| earlier.iter().all(|it| placed[*it])) {
+            return false;
+        }
+        known.push(used);
+        self.count += 1;
+        true
+    }
 }
 
 /// The calls for one key, without those that have neither done nor shown anything.
@@ -107,14 +132,14 @@ impl Calls {
     pub fn judge(&self, default_ttl_ms: Option<u64>) -> Verdict {
         let calls = Vec::from_iter(self.calls.values());
         let mut heap = BinaryHeap::from([(0i64, vec![false; calls.len()], State::default())]);
-        let (mut visited, mut furthest) = (BTreeSet::new(), None::<(&Call, State)>);
+        let (mut visited, mut furthest) = (Visited::default(), None::<(&Call, State)>);
         while let Some((score, placed, state)) = heap.pop() {
             let open = || calls.iter().copied().enumerate().filter(|it| !placed[it.0]);
             let answered = open().map(|it| it.1).filter(|it| it.reply.is_some());
             let Some(due) = answered.min_by_key(|it| it.ended_us) else {
                 return Verdict::Linearizable;
             };
-            if visited.len() > BUDGET {
+            if visited.count > BUDGET {
                 return Verdict::Undecided;
             } else if furthest.as_ref().is_none_or(|it| it.0.ended_us < due.ended_us) {
                 furthest = Some((due, state.clone()));
@@ -133,7 +158,7 @@ impl Calls {
             for (index, state) in steps {
                 let mut placed = placed.clone();
                 placed[index] = true;
-                if visited.insert((state.clone(), placed.clone())) {
+                if visited.insert(&calls, &state, &placed) {
                     let gain = if calls[index].reply.is_some() { 1 } else { -2 };
                     heap.push((score + gain, placed, state));
                 }
