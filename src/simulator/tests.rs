@@ -7,6 +7,7 @@ mod centers;
 mod keyspaces;
 mod maintenance;
 mod registers;
+mod streaks;
 mod upgrades;
 
 use super::*;

@@ -39,6 +39,7 @@ mod request;
 mod restore;
 mod scan;
 mod stand_ins;
+mod streaks;
 mod turns;
 mod write;
 
@@ -126,7 +127,7 @@ impl Coordinator {
             reads: 0,
             writes: 0,
             lingering: VecDeque::new(),
-            turns: Turns::default(),
+            turns: Turns::new(sequence),
             repairable_here: BTreeSet::new(),
             rebuilds: BTreeMap::new(),
             handoff: Handoff::new(now_us, sequence, members),
@@ -470,6 +471,10 @@ impl Coordinator {
             }
             (FollowUp::Decide, _) => {
                 self.decide(ctx, id);
+                None
+            }
+            (FollowUp::Retract { round }, _) => {
+                self.retract(id, &round);
                 None
             }
             (FollowUp::LookAt(at_us), _) => {

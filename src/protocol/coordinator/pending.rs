@@ -32,6 +32,8 @@ pub(super) enum FollowUp {
     Delete { context: Bytes },
     /// A majority has promised: compute the value to propose.
     Decide,
+    /// All owners have refused the value of this round.
+    Retract { round: Bytes },
     /// Rebuild a damaged copy from the copies of the other owners.
     Rebuild,
     /// Read these keys for a scan, which knows them by their indexes.

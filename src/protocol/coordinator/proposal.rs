@@ -17,6 +17,8 @@
 //! tries again with an even higher ballot. The operations of one coordinator take turns: see
 //! `turns.rs`.
 //!
+//! A write needs no Prepare if this node has won the key's latest round: see `streaks.rs`.
+//!
 //! A write that is often skipped begins like a get. Clients that poll a lock would otherwise
 //! overtake its holder with their ballots. A get that finds an expired value goes on like a write.
 //!
@@ -27,12 +29,11 @@
 //!
 //! # Caveats
 //!
-//! * Each write takes two rounds of messages. Multi-Paxos saves one of them if the same coordinator
-//!   writes again. A write that begins like a get takes three.
 //! * An owner with a damaged copy of a linearizable key has lost its promises. It cannot vote on
 //!   this key until its disk is replaced.
 
 mod phase;
+mod recall;
 mod retry;
 
 pub(super) use phase::Chosen;
@@ -41,7 +42,7 @@ use super::admission::{Admission, Admitted};
 use super::gather::Completion;
 use super::handoff::Delivery;
 use super::register::{Action, Command, Register, new_version};
-use super::{ClientRequest, FollowUp, Purpose, conclude};
+use super::{ClientRequest, FollowUp, Purpose, conclude, streaks};
 use crate::acceptor::ballots;
 use crate::quorum::Quorum;
 use crate::routing::{Owners, Set};
@@ -89,6 +90,8 @@ pub(super) struct Proposal {
     pub has_turn: bool,
     /// The ballot number of the round that this node has just won for the key.
     pub follows: Option<u64>,
+    /// The epoch and the ballot of the round that this node has won last for the key.
+    pub streak: Option<(u64, Ballot)>,
     /// The highest ballot that an owner has promised to another coordinator.
     highest: Ballot,
     current: CurrentAttempt,
@@ -116,6 +119,8 @@ struct CurrentAttempt {
     is_contended: bool,
     /// Whether the round waits for the shell to prepare its program.
     is_held: bool,
+    /// Whether an owner may hold the round's value although it refuses.
+    is_in_doubt: bool,
 }
 
 /// The timeout of an operation that names none.
@@ -164,6 +169,7 @@ impl Proposal {
             unanswered: 0,
             has_turn: false,
             follows: None,
+            streak: None,
             highest: Ballot::default(),
             current: CurrentAttempt::default(),
             phase: Phase::Queued,
@@ -259,17 +265,23 @@ impl Proposal {
             self.ask(ctx, id, |request| Message::Read { request });
         } else {
             self.expect_promises(ctx);
-            let stamp = ctx.stamp();
-            let follows = self.follows.take();
-            let time = stamp.time.saturating_add(self.seniority(ctx));
-            let number = follows.map_or(time, |won| won + 1).max(self.highest.number + 1);
-            let ballot = Ballot { number, actor: stamp.actor };
-            let round = Round { ballot, yields: follows.is_some() };
-            self.phase = Phase::Preparing { round, latest: Latest::default() };
-            self.ask(ctx, id, |request| Message::Prepare { request, ballot });
+            if !self.recall(ctx, id) {
+                self.prepare(ctx, id);
+            }
         }
         self.next_attempt_us = self.ends_us.min(ctx.now.mono_us + self.patience_us);
         self.next_attempt_us.min(self.deadline_us)
+    }
+
+    fn prepare(&mut self, ctx: &mut StepContext, id: RequestId) {
+        let stamp = ctx.stamp();
+        let follows = self.follows.take();
+        let time = stamp.time.saturating_add(self.seniority(ctx));
+        let number = follows.map_or(time, |won| won + 1).max(self.highest.number + 1);
+        let ballot = Ballot { number, actor: streaks::first_actor(stamp.actor) };
+        let round = Round { ballot, yields: follows.is_some(), is_prepared: true };
+        self.phase = Phase::Preparing { round, latest: Latest::default() };
+        self.ask(ctx, id, |request| Message::Prepare { request, ballot });
     }
 
     /// Sends a message to all live owners.
@@ -319,6 +331,9 @@ impl Proposal {
         from: NodeId,
         record: Option<Record>,
     ) {
+        if let Phase::Recalling { .. } = self.phase {
+            return self.recalled(ctx, record);
+        }
         let Some(position) = self.owners.position(from) else { return };
         let (Phase::Reading(latest) | Phase::Preparing { latest, .. }) = &mut self.phase else {
             return;
@@ -416,6 +431,11 @@ impl Proposal {
             .then(|| self.command.run(ctx, register))?
     }
 
+    /// No owner has the value of this round.
+    pub fn retract(&mut self, round: &[u8]) {
+        self.command.retract(round);
+    }
+
     /// Asks the owners to accept the result of the round.
     pub fn propose(
         &mut self,
@@ -432,9 +452,11 @@ impl Proposal {
         if is_settled && self.repair.is_none() && self.quorum.is_met(latest.holders) {
             return self.conclude(ctx, latest.record.clone(), reply);
         }
+        let version = register.round.clone();
         let (record, ballot) = (register.into_record(), round.ballot);
         let resend_us = self.expect_votes(ctx, &record);
-        self.phase = Phase::Accepting { round, record: record.clone(), resend_us, reply, riders };
+        self.phase =
+            Phase::Accepting { round, version, record: record.clone(), resend_us, reply, riders };
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });
     }
 
@@ -451,10 +473,14 @@ impl Proposal {
         }
         self.phase = match std::mem::take(&mut self.phase) {
             Phase::Repairing { reply } => Phase::Ended(self.answer(ctx, None, reply)),
-            Phase::Accepting { round: Round { ballot, .. }, record, reply, riders, .. } => {
+            Phase::Accepting { round, record, reply, riders, .. } => {
+                if !round.is_prepared {
+                    self.note_round_trip(ctx);
+                }
+                let (epoch, ballot) = (self.epoch, round.ballot);
                 let ending = self.answer(ctx, Some(record.clone()), reply);
                 let took_us = ctx.now.mono_us - self.current.began_us;
-                let chosen = Some(Box::new(Chosen { ballot, took_us, record, riders }));
+                let chosen = Some(Box::new(Chosen { epoch, ballot, took_us, record, riders }));
                 Phase::Ended(Ending { chosen, ..ending })
             }
             other => other,

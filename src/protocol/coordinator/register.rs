@@ -32,7 +32,7 @@ pub struct Register {
     /// Of the value or the tombstone. Empty: the key was never written.
     version: Bytes,
     /// Names this round in the record's list of versions.
-    round: Bytes,
+    pub round: Bytes,
     default_ttl_ms: Option<u64>,
     writes: usize,
     /// The size of all values that this round has written.

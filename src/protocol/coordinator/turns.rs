@@ -15,6 +15,7 @@
 //! competes with other writes as they do with each other, and cannot starve.
 
 use super::proposal::Chosen;
+use super::streaks::Streaks;
 use super::{Coordinator, Pending, Proposal};
 use crate::step_context::StepContext;
 use bytes::Bytes;
@@ -37,13 +38,13 @@ pub struct Preparation {
     pub programs: Vec<Program>,
 }
 
-#[derive(Default)]
 pub(super) struct Turns {
     preparations: Vec<Preparation>,
     /// The keys with a proposal in progress.
     waiting: BTreeMap<Bytes, Waiting>,
     /// The latest rounds that this node has won, by one byte of the key's hash.
     wins: BTreeMap<u8, Win>,
+    streaks: Streaks,
 }
 
 struct Win {
@@ -70,12 +71,20 @@ impl Waiting {
 }
 
 impl Turns {
+    pub fn new(seed: u64) -> Turns {
+        let (preparations, waiting, wins) = Default::default();
+        Turns { preparations, waiting, wins, streaks: Streaks::new(seed) }
+    }
+
     fn give(&mut self, ctx: &StepContext, proposal: &mut Proposal) {
         self.waiting.entry(proposal.key().clone()).or_default().follows_get = !proposal.is_write();
         let hash = xxh3_64(proposal.key());
         let win = self.wins.remove(&(hash as u8));
         let win = win.filter(|it| it.key_hash == hash && ctx.now.mono_us < it.until_us);
         (proposal.has_turn, proposal.follows) = (true, win.map(|it| it.ballot_number));
+        let epoch = ctx.routing.epoch();
+        let won = self.streaks.take(proposal.key(), epoch).filter(|_| proposal.shares());
+        proposal.streak = won.map(|ballot| (epoch, ballot));
     }
 }
 
@@ -131,6 +140,17 @@ impl Coordinator {
         self.turns.preparations.push(Preparation { round, held, programs });
     }
 
+    /// All owners have refused the leader's round, so the writes of its riders are not done.
+    pub(super) fn retract(&mut self, leader: RequestId, round: &[u8]) {
+        let Some(key) = self.pending.get_mut(leader).and_then(|it| it.key()) else { return };
+        let riders = self.turns.waiting.get(key).into_iter().flat_map(|it| &it.writes);
+        for id in riders.take(RIDERS) {
+            if let Some(Pending::Proposal(rider)) = self.pending.get_mut(*id) {
+                rider.retract(round);
+            }
+        }
+    }
+
     pub fn take_preparations(&mut self) -> Vec<Preparation> {
         std::mem::take(&mut self.turns.preparations)
     }
@@ -151,11 +171,12 @@ impl Coordinator {
         key: &Bytes,
         won: Option<Box<Chosen>>,
     ) {
-        if let Some(Chosen { ballot, took_us, record, riders }) = won.map(|it| *it) {
+        if let Some(Chosen { epoch, ballot, took_us, record, riders }) = won.map(|it| *it) {
             // By then a rival would have sent its Accept.
             let (key_hash, until_us) = (xxh3_64(key), ctx.now.mono_us + took_us / 2);
             let win = Win { key_hash, ballot_number: ballot.number, until_us };
             self.turns.wins.insert(key_hash as u8, win);
+            self.turns.streaks.note(key, epoch, ballot);
             for (id, reply) in riders {
                 self.touch(ctx, id, |pending, ctx| {
                     if let Pending::Proposal(rider) = pending {

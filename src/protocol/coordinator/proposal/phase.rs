@@ -3,6 +3,7 @@
 use crate::acceptor::{self, ballots};
 use crate::coordinator::gather::Completion;
 use crate::routing::Set;
+use bytes::Bytes;
 use quorate_api::{Ballot, Reply, RequestId};
 use quorate_strategies::conflict::Record;
 
@@ -17,12 +18,18 @@ pub(super) enum Phase {
     Repairing {
         reply: Reply,
     },
+    /// Asks this node's replica for the value that was chosen with this ballot.
+    Recalling {
+        won: Ballot,
+    },
     Preparing {
         round: Round,
         latest: Latest,
     },
     Accepting {
         round: Round,
+        /// Names the round in the record's list of versions.
+        version: Bytes,
         record: Record,
         /// From when on the record may be sent again.
         resend_us: u64,
@@ -38,6 +45,8 @@ pub(super) struct Round {
     pub ballot: Ballot,
     /// Whether the ballot gives way to rivals: see `turns.rs`.
     pub yields: bool,
+    /// False if it continues a streak.
+    pub is_prepared: bool,
 }
 
 /// Of all values in the answers, the one that was accepted with the highest ballot.
@@ -50,13 +59,18 @@ pub(super) struct Latest {
 }
 
 impl Latest {
+    /// It has no holders, so no reply rests on it before an Accept.
+    pub fn unconfirmed(record: Option<Record>) -> Latest {
+        Latest { record, holders: Set::default(), has_answer: true }
+    }
+
     /// Adds the record of one owner. Returns whether that is a mere copy of the latest value.
     pub fn add(&mut self, position: usize, record: Option<Record>) -> bool {
         let accepted = |record: &Option<Record>| record.as_ref().map(ballots).unwrap_or_default().1;
         let (new, held) = (accepted(&record), accepted(&self.record));
         let is_copy = record.as_ref().is_some_and(acceptor::is_copy);
         if !self.has_answer || new > held {
-            *self = Latest { record, holders: Set::default(), has_answer: true };
+            *self = Latest::unconfirmed(record);
         }
         if new >= held && !is_copy {
             self.holders.insert(position);
@@ -76,6 +90,7 @@ pub(in crate::coordinator) struct Ending {
 
 /// A round whose value a majority has accepted.
 pub(in crate::coordinator) struct Chosen {
+    pub epoch: u64,
     pub ballot: Ballot,
     pub took_us: u64,
     pub record: Record,

@@ -2,7 +2,7 @@
 
 use super::{CurrentAttempt, FollowUp, Phase, Proposal, QUICK_READS, usual_ms};
 use crate::Branch;
-use crate::coordinator::describe;
+use crate::coordinator::{describe, streaks};
 use crate::step_context::{OWN_TAG, StepContext};
 use crate::wheel::TICK_US;
 use quorate_api::{Ballot, Failure, Message, Refused, RequestId};
@@ -87,6 +87,7 @@ impl Proposal {
         if now_us >= *resend_us {
             let accept = |request| Message::Accept { request, ballot, record: record.clone() };
             self.send(ctx, id, self.current.asked.minus(self.current.answered), accept);
+            self.current.is_in_doubt = true;
         }
         self.next_attempt_us = self.ends_us.min(now_us + self.patience_us);
         true
@@ -103,10 +104,14 @@ impl Proposal {
     }
 
     pub fn refused(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, reason: Refused) {
+        if let Phase::Recalling { .. } = self.phase {
+            return self.recalled(ctx, None);
+        }
         let Some(position) = self.owners.position(from) else { return };
         if !self.is_waiting() || !self.current.refused.insert(position) {
             return;
         }
+        self.current.is_in_doubt |= matches!(reason, Refused::Storage(_) | Refused::ReadOnly);
         if let Refused::OtherBallot { promised } = reason {
             self.highest = self.highest.max(promised);
             self.current.is_contended = true;
@@ -126,6 +131,18 @@ impl Proposal {
         }
         if matches!(reason, Refused::OtherEpoch { .. } | Refused::EarlierIncarnation) {
             return self.try_later(ctx, id);
+        }
+        // If the other owners refuse the value too, its writes are certainly not done.
+        if let Phase::Accepting { version, .. } = &self.phase
+            && self.command.maybe_done()
+            && self.current.answered.is_empty()
+            && !self.current.is_in_doubt
+        {
+            if self.current.refused != self.current.asked {
+                return;
+            }
+            self.command.retract(version);
+            self.follow_up = Some(FollowUp::Retract { round: version.clone() });
         }
         let (acks, needed) = self.quorum.progress(self.current.answered);
         let (what, maybe_done) = (describe(from, &reason), self.command.maybe_done());
@@ -149,7 +166,7 @@ impl Proposal {
     /// For how long a rival has reserved the key. A ballot further ahead is of a wrong clock.
     fn reserved_us(&self, ctx: &StepContext) -> u64 {
         let ahead = self.highest.number.saturating_sub(ctx.clock.peek(ctx.now.wall_us));
-        let (us, is_own) = (ahead >> LOGICAL_BITS, self.highest.actor == ctx.clock.actor());
+        let (us, is_own) = (ahead >> LOGICAL_BITS, streaks::is_own(ctx, self.highest));
         if is_own || us > ctx.attempt_us() / 8 { 0 } else { us }
     }
 

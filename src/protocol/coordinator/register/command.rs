@@ -83,6 +83,10 @@ impl Command {
         !self.rounds.is_empty()
     }
 
+    pub fn retract(&mut self, round: &[u8]) {
+        self.rounds.retain(|it| it.0 != round);
+    }
+
     /// The size of what it brings.
     pub fn bytes(&self) -> usize {
         match &self.action {
