@@ -307,7 +307,8 @@ fn a_taken_port_stops_a_node_only_if_it_was_asked_for() {
 
 #[test]
 fn a_scan_of_key_ranges_is_in_order_however_long_the_common_prefix() {
-    let (_cluster, ports) = start(1, "engine: memory, strategies: {partitioning: ranges}");
+    let settings = "engine: memory, strategies: {partitioning: ranges}, limits: {key_bytes: 1024}";
+    let (_cluster, ports) = start(1, settings);
     let long = (0..9_000).map(|it| format!("{}{it:04}", "tenant/42/".repeat(90)));
     let keys = Vec::from_iter(["a".into()].into_iter().chain(long).chain(["z".into()]));
     let mut client = Client::new(ports[0]);

@@ -20,6 +20,9 @@ use std::collections::{BTreeMap, BinaryHeap};
 /// The most states that one search generates.
 const BUDGET: usize = 100_000;
 
+/// The searches expect that few calls of unknown outcome were done, that most were, or hardly any.
+const COSTS: [i64; 3] = [2, -1, 32];
+
 /// How far any wall clock has been behind and ahead.
 #[derive(Clone, Copy, Default)]
 pub struct Skew {
@@ -128,8 +131,14 @@ impl Calls {
         !all.any(|it| matches!(it, Operation::Atomic(_) | Operation::Put { ttl_ms: Some(_), .. }))
     }
 
-    /// A best-first search, which prefers orders with few calls of unknown outcome.
+    /// Each search is exhaustive, but for its budget. So the first that ends decides.
     pub fn judge(&self, default_ttl_ms: Option<u64>) -> Verdict {
+        let mut verdicts = COSTS.into_iter().map(|cost| self.search(default_ttl_ms, cost));
+        verdicts.find(|it| *it != Verdict::Undecided).unwrap_or(Verdict::Undecided)
+    }
+
+    /// A best-first search. A call of unknown outcome counts against `cost` answered ones.
+    fn search(&self, default_ttl_ms: Option<u64>, cost: i64) -> Verdict {
         let calls = Vec::from_iter(self.calls.values());
         let mut heap = BinaryHeap::from([(0i64, vec![false; calls.len()], State::default())]);
         let (mut visited, mut furthest) = (Visited::default(), None::<(&Call, State)>);
@@ -159,7 +168,7 @@ impl Calls {
                 let mut placed = placed.clone();
                 placed[index] = true;
                 if visited.insert(&calls, &state, &placed) {
-                    let gain = if calls[index].reply.is_some() { 1 } else { -2 };
+                    let gain = if calls[index].reply.is_some() { 1 } else { -cost };
                     heap.push((score + gain, placed, state));
                 }
             }
