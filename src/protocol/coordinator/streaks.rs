@@ -23,6 +23,10 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 /// The most rounds of a streak. Two of 2^64 random actors are hardly ever so close.
 const ROUNDS: u64 = 1 << 20;
 
+/// A larger record ends a streak. A small command can cause it to be saved again, and it is the
+/// Prepare that owners refuse if too much of that waits.
+pub(super) const RECORD_BYTES: usize = 16 << 10;
+
 /// The keys of one generation. They fit a hash table of 2^16 entries, or 1.6 MiB.
 const KEYS: usize = 56 << 10;
 

@@ -15,7 +15,7 @@
 //! competes with other writes as they do with each other, and cannot starve.
 
 use super::proposal::Chosen;
-use super::streaks::Streaks;
+use super::streaks::{self, Streaks};
 use super::{Coordinator, Pending, Proposal};
 use crate::step_context::StepContext;
 use bytes::Bytes;
@@ -176,7 +176,9 @@ impl Coordinator {
             let (key_hash, until_us) = (xxh3_64(key), ctx.now.mono_us + took_us / 2);
             let win = Win { key_hash, ballot_number: ballot.number, until_us };
             self.turns.wins.insert(key_hash as u8, win);
-            self.turns.streaks.note(key, epoch, ballot);
+            if record.bytes().len() <= streaks::RECORD_BYTES {
+                self.turns.streaks.note(key, epoch, ballot);
+            }
             for (id, reply) in riders {
                 self.touch(ctx, id, |pending, ctx| {
                     if let Pending::Proposal(rider) = pending {

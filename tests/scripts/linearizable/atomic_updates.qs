@@ -14,9 +14,9 @@ atomic n1 k add 1
     10.400 ms  n1 atomic k delete: skipped (quorum, 2 of 3) after 0.400 ms
     10.800 ms  n1 atomic k put 1 if=present: skipped (quorum, 2 of 3) after 0.400 ms
     11.900 ms  n1 atomic k append 1: applied (quorum, 2 of 3) after 1.100 ms
-    13.000 ms  n1 atomic k add 2: applied, 3 (quorum, 2 of 3) after 1.100 ms
-    14.100 ms  n1 atomic k add_float 0.1: applied, 3.1 (quorum, 2 of 3) after 1.100 ms
-    14.650 ms  n1 atomic k add 1: not a number (quorum, 2 of 3) after 0.550 ms
+    12.450 ms  n1 atomic k add 2: applied, 3 (quorum, 2 of 3) after 0.550 ms
+    13.000 ms  n1 atomic k add_float 0.1: applied, 3.1 (quorum, 2 of 3) after 0.550 ms
+    13.550 ms  n1 atomic k add 1: not a number (quorum, 2 of 3) after 0.550 ms
 
 atomic n1 k expire ttl=1s if=extends
 atomic n1 k expire ttl=1s if=shortens_expiring
@@ -29,13 +29,13 @@ atomic n1 k expire ttl=never if=expiring
 atomic n1 k expire at=1
 atomic n1 k delete
 ---
-    15.050 ms  n1 atomic k expire ttl=1s if=extends: skipped (quorum, 2 of 3) after 0.400 ms
-    15.450 ms  n1 atomic k expire ttl=1s if=shortens_expiring: skipped (quorum, 2 of 3) after 0.400 ms
-    16.950 ms  n1 atomic k expire ttl=1s if=shortens: applied (quorum, 2 of 3) after 1.500 ms
-    17.350 ms  n1 atomic k expire ttl=2s if=persistent: skipped (quorum, 2 of 3) after 0.400 ms
-    18.850 ms  n1 atomic k expire ttl=2s if=extends: applied (quorum, 2 of 3) after 1.500 ms
-    19.950 ms  n1 atomic k put 9223372036854775807 ttl=keep return=previous: applied, 3.1 (quorum, 2 of 3) after 1.100 ms
-    20.500 ms  n1 atomic k add 1: overflow (quorum, 2 of 3) after 0.550 ms
-    22.000 ms  n1 atomic k expire ttl=never if=expiring: applied (quorum, 2 of 3) after 1.500 ms
-    23.500 ms  n1 atomic k expire at=1: applied (quorum, 2 of 3) after 1.500 ms
-    23.900 ms  n1 atomic k delete: skipped (quorum, 2 of 3) after 0.400 ms
+    13.950 ms  n1 atomic k expire ttl=1s if=extends: skipped (quorum, 2 of 3) after 0.400 ms
+    14.350 ms  n1 atomic k expire ttl=1s if=shortens_expiring: skipped (quorum, 2 of 3) after 0.400 ms
+    15.300 ms  n1 atomic k expire ttl=1s if=shortens: applied (quorum, 2 of 3) after 0.950 ms
+    15.700 ms  n1 atomic k expire ttl=2s if=persistent: skipped (quorum, 2 of 3) after 0.400 ms
+    16.650 ms  n1 atomic k expire ttl=2s if=extends: applied (quorum, 2 of 3) after 0.950 ms
+    17.200 ms  n1 atomic k put 9223372036854775807 ttl=keep return=previous: applied, 3.1 (quorum, 2 of 3) after 0.550 ms
+    17.750 ms  n1 atomic k add 1: overflow (quorum, 2 of 3) after 0.550 ms
+    18.700 ms  n1 atomic k expire ttl=never if=expiring: applied (quorum, 2 of 3) after 0.950 ms
+    19.650 ms  n1 atomic k expire at=1: applied (quorum, 2 of 3) after 0.950 ms
+    20.050 ms  n1 atomic k delete: skipped (quorum, 2 of 3) after 0.400 ms

@@ -56,5 +56,5 @@ put n2 lock/a eve timeout=300ms
 get n2 lock/a timeout=300ms
 ---
 lock/a belongs to n4, n5, n2
-   360.000 ms  n2 put lock/a eve: not done after 303.500 ms: timed out: 1 of 2 replicas answered
+   360.000 ms  n2 put lock/a eve: unknown after 303.500 ms: timed out: 1 of 2 replicas answered
    665.000 ms  n2 get lock/a: not done after 305.000 ms: timed out: 1 of 2 replicas answered

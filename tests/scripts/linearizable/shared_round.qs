@@ -27,14 +27,14 @@ atomic n2 k add 10
 atomic n2 k add 10
 ---
     12.700 ms  n2 atomic k add 10: applied, 13 (quorum, 2 of 3) after 1.100 ms
-    13.800 ms  n2 atomic k add 10: applied, 23 (quorum, 2 of 3) after 1.100 ms
-    14.900 ms  n2 atomic k add 10: applied, 33 (quorum, 2 of 3) after 1.100 ms
-    16.000 ms  n2 atomic k add 10: applied, 43 (quorum, 2 of 3) after 1.100 ms
-    17.100 ms  n2 atomic k add 10: applied, 53 (quorum, 2 of 3) after 1.100 ms
-    18.200 ms  n2 atomic k add 10: applied, 63 (quorum, 2 of 3) after 1.100 ms
-    19.300 ms  n2 atomic k add 10: applied, 73 (quorum, 2 of 3) after 1.100 ms
-    20.400 ms  n2 atomic k add 10: applied, 83 (quorum, 2 of 3) after 1.100 ms
-    21.500 ms  n2 atomic k add 10: applied, 93 (quorum, 2 of 3) after 1.100 ms
+    13.250 ms  n2 atomic k add 10: applied, 23 (quorum, 2 of 3) after 0.550 ms
+    13.800 ms  n2 atomic k add 10: applied, 33 (quorum, 2 of 3) after 0.550 ms
+    14.350 ms  n2 atomic k add 10: applied, 43 (quorum, 2 of 3) after 0.550 ms
+    14.900 ms  n2 atomic k add 10: applied, 53 (quorum, 2 of 3) after 0.550 ms
+    15.450 ms  n2 atomic k add 10: applied, 63 (quorum, 2 of 3) after 0.550 ms
+    16.000 ms  n2 atomic k add 10: applied, 73 (quorum, 2 of 3) after 0.550 ms
+    16.550 ms  n2 atomic k add 10: applied, 83 (quorum, 2 of 3) after 0.550 ms
+    17.100 ms  n2 atomic k add 10: applied, 93 (quorum, 2 of 3) after 0.550 ms
 
 # The first request times out. The others find that they are done, and a new one joins them.
 tick 30ms
@@ -46,6 +46,6 @@ get n3 k
     35.000 ms  n1 atomic k add 1: unknown after 25.000 ms: timed out: 1 of 2 replicas answered
     91.100 ms  n1 atomic k add 1: applied, 2 (quorum, 2 of 3) after 81.100 ms
     91.100 ms  n1 atomic k add 1: applied, 3 (quorum, 2 of 3) after 81.100 ms
-    91.100 ms  n1 atomic k add 100: applied, 193 (quorum, 2 of 3) after 39.600 ms
-    91.500 ms  settled
-    91.900 ms  n3 get k: 193 (quorum, 2 of 3) after 0.400 ms
+    91.100 ms  n1 atomic k add 100: applied, 193 (quorum, 2 of 3) after 44.000 ms
+    97.100 ms  settled
+    97.500 ms  n3 get k: 193 (quorum, 2 of 3) after 0.400 ms

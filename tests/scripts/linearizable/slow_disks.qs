@@ -11,7 +11,7 @@ get n1 k
 get n1 k
 get n1 k
 get n1 k
-put n1 k 3
+put n1 k3 3
 ---
      0.400 ms  all nodes hear each other
   8005.000 ms  n1 put k 1: not done after 2005.000 ms: timed out: 0 of 2 replicas answered
@@ -22,4 +22,4 @@ put n1 k 3
  12207.400 ms  n1 get k: 2 (quorum, 2 of 3) after 0.400 ms
  12207.800 ms  n1 get k: 2 (quorum, 2 of 3) after 0.400 ms
  12208.200 ms  n1 get k: 2 (quorum, 2 of 3) after 0.400 ms
- 13409.000 ms  n1 put k 3: done (quorum, 2 of 3) after 1200.800 ms
+ 13409.000 ms  n1 put k3 3: done (quorum, 2 of 3) after 1200.800 ms

@@ -16,7 +16,7 @@ get n1 k
 ---
      0.400 ms  all nodes hear each other
   6001.100 ms  n1 put k 1: done (quorum, 2 of 3) after 1.100 ms
-  6002.200 ms  n1 put k 2: done (quorum, 2 of 3) after 1.100 ms
+  6001.650 ms  n1 put k 2: done (quorum, 2 of 3) after 0.550 ms
   9100.000 ms  n1 suspects n2, score 2.10
   9100.000 ms  n1 suspects n3, score 2.10
   9100.000 ms  n2 suspects n1, score 2.10
@@ -25,7 +25,7 @@ get n1 k
  10100.000 ms  n1 marks n3 down
  10100.000 ms  n2 marks n1 down
  10100.000 ms  n3 marks n1 down
- 12005.000 ms  n1 get kother: not done after 5002.800 ms: timed out: 0 of 2 replicas answered
+ 12005.000 ms  n1 get kother: not done after 5003.350 ms: timed out: 0 of 2 replicas answered
  13000.400 ms  n1 hears n2 n3, n2 hears n1, n3 hears n1
  17171.100 ms  n1 get k: 2 (quorum, 2 of 3) after 166.100 ms
  17171.500 ms  n1 get k: 2 (quorum, 2 of 3) after 0.400 ms

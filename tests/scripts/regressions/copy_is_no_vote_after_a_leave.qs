@@ -2,7 +2,7 @@
 # Once a get showed ann, and the next one bob.
 cluster nodes=4 n=3 linearizable=lock delay="constant(10ms)"
 tick 3s
-put n1 lock4 free as=v0
+put n3 lock4 free as=v0
 tick 1s
 # accepted by n1 alone
 put n1 lock4 ann context=v0 &
@@ -28,7 +28,7 @@ get n1 lock4
 get n4 lock4
 ---
     20.000 ms  all nodes hear each other
-  3040.300 ms  n1 put lock4 free: done (quorum, 2 of 3) after 40.300 ms
+  3040.300 ms  n3 put lock4 free: done (quorum, 2 of 3) after 40.300 ms
   6045.000 ms  n1 put lock4 ann: unknown after 2004.700 ms: timed out: 1 of 2 replicas answered
   6100.000 ms  n1 suspects n2, score 2.09
   6100.000 ms  n1 suspects n3, score 2.09

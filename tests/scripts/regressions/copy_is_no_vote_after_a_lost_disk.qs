@@ -75,6 +75,6 @@ lock1 belongs to n5, n6, n2, n4, n1
  13320.000 ms  n1 hears n4, n2 hears n4, n3 hears n4 n5, n5 hears n4
 143310.300 ms  n4 get lock1: ann (quorum, 3 of 5) after 20.000 ms
 143330.300 ms  n1 get lock1: ann (quorum, 3 of 5) after 20.000 ms
-n1 holds lock1: ann (n3 at 4060.450 ms); record 90e7
-n2 holds lock1: ann (n3 at 4060.450 ms); record 90e7
-n6 holds lock1: ann (n3 at 4060.450 ms); record 90e7
+n1 holds lock1: ann (n3 at 4060.450 ms); record fc22
+n2 holds lock1: ann (n3 at 4060.450 ms); record fc22
+n6 holds lock1: ann (n3 at 4060.450 ms); record fc22

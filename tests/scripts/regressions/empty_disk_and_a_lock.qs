@@ -62,4 +62,4 @@ stored n2 k1
  21104.600 ms  n2 hears n1
  21104.800 ms  n1 hears n2
  51025.900 ms  n4 get k1: ann (quorum, 2 of 3) after 0.400 ms
-n2 holds k1: ann (n4 at 13001.650 ms); record 6657
+n2 holds k1: ann (n4 at 13001.650 ms); record adf6

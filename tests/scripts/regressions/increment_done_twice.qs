@@ -37,20 +37,20 @@ get n4 k1 as=c3k1
      1.747 ms  n4 hears n3
    100.258 ms  n2 hears n5
    301.859 ms  n1 hears n2
-   301.869 ms  n1 hears n3
    301.887 ms  n1 hears n4
+   301.921 ms  n1 hears n3
    301.925 ms  n1 hears n5
    302.108 ms  n2 hears n1
-   302.118 ms  n3 hears n1
-   302.148 ms  n4 hears n1
+   302.136 ms  n4 hears n1
+   302.182 ms  n3 hears n1
    302.580 ms  n5 hears n1
-   303.389 ms  n2 add k1 4: done (quorum, 3 of 5) after 2.489 ms
-   303.389 ms  n2 add k1 8: done (quorum, 3 of 5) after 2.009 ms
-   304.703 ms  n2 add k1 2: done (quorum, 3 of 5) after 1.314 ms
-   306.331 ms  n3 add k1 -6: done (quorum, 3 of 5) after 5.931 ms
-   306.331 ms  n3 add k1 -3: done (quorum, 3 of 5) after 5.431 ms
-   311.303 ms  n1 add k1 -4: done (quorum, 3 of 5) after 9.923 ms
-   311.303 ms  n1 add k1 7: done (quorum, 3 of 5) after 6.600 ms
-   316.368 ms  n5 add k1 -4: done (quorum, 3 of 5) after 16.368 ms
-   356.338 ms  n4 add k1 5: done (quorum, 3 of 5) after 56.338 ms
-   361.802 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.499 ms
+   303.392 ms  n2 add k1 4: done (quorum, 3 of 5) after 2.492 ms
+   303.392 ms  n2 add k1 8: done (quorum, 3 of 5) after 2.012 ms
+   304.041 ms  n2 add k1 2: done (quorum, 3 of 5) after 0.649 ms
+   306.305 ms  n1 add k1 -4: done (quorum, 3 of 5) after 4.925 ms
+   306.305 ms  n1 add k1 7: done (quorum, 3 of 5) after 2.264 ms
+   310.793 ms  n4 add k1 5: done (quorum, 3 of 5) after 10.793 ms
+   316.361 ms  n3 add k1 -6: done (quorum, 3 of 5) after 15.961 ms
+   316.361 ms  n3 add k1 -3: done (quorum, 3 of 5) after 15.461 ms
+   356.332 ms  n5 add k1 -4: done (quorum, 3 of 5) after 56.332 ms
+   356.825 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.520 ms

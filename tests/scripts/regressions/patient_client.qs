@@ -22,5 +22,5 @@ put n1 k c
   3100.000 ms  n3 marks n1 down
 600100.400 ms  n1 hears n2 n3, n2 hears n1, n3 hears n1
 600681.100 ms  n1 put k a: done (quorum, 2 of 3) after 600671.100 ms
-610011.100 ms  n1 put k b: done (quorum, 2 of 3) after 1.100 ms
-730012.200 ms  n1 put k c: done (quorum, 2 of 3) after 1.100 ms
+610010.550 ms  n1 put k b: done (quorum, 2 of 3) after 0.550 ms
+730011.100 ms  n1 put k c: done (quorum, 2 of 3) after 0.550 ms

@@ -40,13 +40,13 @@ lock/a belongs to n4, n5, n2
     10.400 ms  n1 get lock/a: nothing (quorum, 2 of 3) after 0.400 ms
     11.500 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 1.100 ms
     12.100 ms  n1 delete lock/a: unknown after 0.600 ms: the connection to the coordinator is down
-n4 holds lock/a: a tombstone (n1 at 12.050 ms); record e923
-n5 holds lock/a: ann (n1 at 10.950 ms); record 30e6
-n2 holds lock/a: ann (n1 at 10.950 ms); record 173d
+n4 holds lock/a: a tombstone (n1 at 12.050 ms); record d295
+n5 holds lock/a: ann (n1 at 10.950 ms); record a0af
+n2 holds lock/a: ann (n1 at 10.950 ms); record 9cd3
    236.700 ms  n3 put lock/a eve: not done after 224.100 ms: the key has another version than the one that was given
    245.700 ms  settled
-n4 holds lock/a: eve (n3 at 175.550 ms); record 6cd6
-n5 holds lock/a: ann (n1 at 10.950 ms); record c66f
-n2 holds lock/a: ann (n1 at 10.950 ms); record c66f
+n4 holds lock/a: eve (n3 at 175.550 ms); record 0c21
+n5 holds lock/a: ann (n1 at 10.950 ms); record 1436
+n2 holds lock/a: ann (n1 at 10.950 ms); record 1436
    411.100 ms  n3 get lock/a: ann (quorum, 2 of 3) after 165.400 ms
    411.500 ms  n3 get lock/a: ann (quorum, 2 of 3) after 0.400 ms

@@ -16,9 +16,9 @@ status n1
   1001.100 ms  n1 put lock/a old: done (quorum, 2 of 3) after 1.100 ms
   3100.000 ms  n1 suspects n3, score 2.10
   3100.000 ms  n2 suspects n3, score 2.10
-  4002.200 ms  n1 put lock/a mine: done (quorum, 2 of 3) after 1.100 ms
-  4003.300 ms  n1 put lock/b new: done (quorum, 2 of 3) after 1.100 ms
-  4003.700 ms  n3 hears n1 n2
-  4003.900 ms  n1 hears n3, n2 hears n3
+  4001.650 ms  n1 put lock/a mine: done (quorum, 2 of 3) after 0.550 ms
+  4002.750 ms  n1 put lock/b new: done (quorum, 2 of 3) after 1.100 ms
+  4003.150 ms  n3 hears n1 n2
+  4003.350 ms  n1 hears n3, n2 hears n3
 n1 runs, ready, epoch 1; sees n2 up, n3 up
 n1 counts hints 3, hints done 2, comparisons of records 19, keys that differed 3, late answers 1

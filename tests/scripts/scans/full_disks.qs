@@ -13,7 +13,7 @@ stored n1 lock/a
    300.550 ms  n1 put a 1: done (quorum, 2 of 3) after 0.550 ms
    301.650 ms  n1 put lock/a 1: done (quorum, 2 of 3) after 1.100 ms
  10302.050 ms  n1 scan limit=100 detail=records: a, lock/a, end (quorum, 2 of 3) after 0.400 ms
-n1 holds lock/a: an expired value (n1 at 301.100 ms); record 3c1b
+n1 holds lock/a: an expired value (n1 at 301.100 ms); record 77c5
 
 # A scan of values must let it expire, which no majority can store. A partial one omits it.
 scan n1
