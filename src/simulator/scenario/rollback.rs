@@ -4,7 +4,7 @@ use crate::WALL_START_US;
 use crate::world::World;
 use quorate_api::Operation;
 use quorate_api::keyspace::Keyspace;
-use quorate_protocol::{ClientTag, storage};
+use quorate_protocol::{ClientTag, Node, storage};
 use quorate_strategies::conflict::roll_back;
 use quorate_strategies::conflict::{LOGICAL_BITS, Record, Stamp};
 
@@ -28,10 +28,12 @@ pub(super) fn write(
     }
     let (resolver, place) = (world.resolver_of(key), world.storage_key(key));
     let places = [storage::copy_key(&place), place];
-    // Other disks may hold records of a keyspace that is gone.
-    let is_current =
-        |id| !world.has_removed(id) && world.node(id).is_none_or(|it| !it.is_purging());
-    let disks = world.ids().filter(|id| is_current(*id)).filter_map(|id| world.disk(id).ok());
+    let members = || world.ids().filter(|id| !world.has_removed(*id));
+    // Such a disk may hold the key's records, or those of a keyspace that is gone.
+    if members().filter_map(|id| world.node(id)).any(Node::is_purging) {
+        return None;
+    }
+    let disks = members().filter_map(|id| world.disk(id).ok());
     let stored = disks.flat_map(|disk| places.iter().filter_map(move |it| disk.get(it).ok()?));
     let records = stored.filter_map(|it| Record::decode(it).ok());
     let current = records.reduce(|all, it| resolver.merge(&all, &it));

@@ -250,9 +250,10 @@ impl World {
         if let Some(from_us) = self.process_mut(id)?.suspended_us.take() {
             self.machines[index(id)].clock.wake(from_us, self.now_us);
         }
-        for event in self.process_mut(id)?.paused.take().unwrap_or_default() {
-            self.queue.push(self.now_us, event);
-        }
+        let mut missed = self.process_mut(id)?.paused.take().unwrap_or_default();
+        // A search asks its questions only now, so it cannot end before what has waited.
+        missed.sort_by_key(|it| matches!(it, SimEvent::Process { event: ProcessEvent::Seek, .. }));
+        missed.into_iter().for_each(|event| self.queue.push(self.now_us, event));
         Ok(())
     }
 
