@@ -1,0 +1,150 @@
+name: reference
+question: Does the classic Dynamo configuration meet its targets, and do the defaults?
+answer:
+  cheapest: cpu_us_per_op
+  where: durability
+seed: 53
+backend: processes
+cluster:
+  nodes: 5
+  data_centers: 1
+  threads: 1
+  fresh: per_trial
+  replication:
+    "n": 3
+    r: quorum
+    w: quorum
+    read_fanout: needed
+    sloppy: false
+    remove_failed: false
+    linearizable: []
+  strategies:
+    partitioning:
+      vnodes:
+        per_node: 16
+        seed: 0
+    conflict: lww
+    compaction:
+      leveled:
+        level0_tables: 4
+        level0_wait: 2
+        base_mib: 512
+        level_ratio: 10
+        table_mib: 16
+        levels: 7
+        tombstone_share: 0.5
+        expired_share: 0.5
+    detection:
+      heartbeat:
+        interval_ms: 1000
+        suspect_after_ms: 2000
+        down_after_ms: 3000
+    handoff:
+      coordinator:
+        window_ms: 10800000
+    repair:
+      merkle:
+        depth: 16
+        interval_ms: 60000
+  engine:
+    lsm:
+      sync: always
+      sync_interval_ms: 100
+      memtable_mib: 64
+      memtables: 3
+      wal_segment_mib: 16
+      wal_spares: 6
+      block_kib: 4
+      block_hash_index: true
+      bloom_bits: 10
+      monkey: false
+      cache_mib: 64
+      pin_index: false
+      compression: none
+      background_nice: 10
+      compaction_threads: 2
+      compaction_mib_per_s: 0
+      spare_tables_mib: 1024
+      separate_values_kib: 0
+  timing:
+    read_timeout_ms: 5000
+    write_timeout_ms: 2000
+    hedge_ms: 50
+    heartbeat_interval_ms: 1000
+    heartbeat_peers: 32
+    failed_after_ms: 600000
+    judge_interval_ms: 100
+    pause_guard_intervals: 1
+    gossip_interval_ms: 1000
+    max_clock_drift_ms: 10000
+    tombstone_grace_ms: 3600000
+  limits:
+    key_bytes: 256
+    value_bytes: 1048576
+    in_flight: 65536
+    key_requests_per_s: 0
+    disk_reserve_mib: 256
+    hints_mib: 1024
+    stream_kib_per_s: 51200
+workload:
+  base: f
+  name: five_reads_per_write
+  proportions:
+    read: 0.8
+    read_modify_write: 0.2
+  request_distribution: uniform
+  field_count: 1
+  field_length: 10000
+records: 5000
+load:
+  mode: open
+  rate: 1000.0
+  arrival: poisson
+  connections: 1
+  route: replica
+  context: none
+phases:
+  settle_s: 1.0
+  warm_up_s: 2.0
+  measure_s: 12.0
+matrix:
+  cluster:
+  - defaults: {}
+  - dynamo:
+      replication:
+        sloppy: true
+        read_fanout: all
+        read_repair: background
+      strategies:
+        partitioning:
+          vnodes:
+            per_node: 128
+        conflict: vector_clock
+        detection: phi_accrual
+        handoff: neighbour
+repeats: 5
+retry_disturbed: 2
+draw_rings: true
+targets:
+- kind: read
+  percentile: 50.0
+  below_ms: 1.0
+- kind: read
+  percentile: 99.0
+  below_ms: 10.0
+- kind: write
+  percentile: 50.0
+  below_ms: 5.0
+- kind: write
+  percentile: 99.0
+  below_ms: 10.0
+faults: []
+measure:
+- promises
+figures:
+- "y":
+  - read.p50
+  - read.p99
+  - write.p50
+  - write.p99
+  - cpu_us_per_op
