@@ -14,7 +14,6 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Issued;
 
 /// A request that this node coordinates.
-#[expect(clippy::large_enum_variant, reason = "a box would cost each write an allocation")]
 pub(super) enum Pending {
     Read(Read),
     Write(Write),
