@@ -148,7 +148,7 @@ fn backups_and_exports_keep_types_expiry_and_databases() {
             .unwrap(),
             _ => drop(quorate(&source, &[save, path])),
         }
-        println!("{}", quorate(&target, &[load, path]));
+        quorate(&target, &[load, path]);
         Client::new(ports[0]).expect(
             "HGET h \"\\xff\" => 2; EXPIRETIME h => :9999999999
             SELECT 3 => +OK; SMEMBERS s => [a]",
