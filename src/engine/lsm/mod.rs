@@ -306,6 +306,9 @@ impl Engine for Lsm {
         signals.refuse_writes("the engine is closed");
         let closed = log.close();
         drop(log);
+        if failed.is_ok() && closed.is_ok() {
+            self.tree.release_spares();
+        }
         *owner = None;
         failed.and(closed)
     }

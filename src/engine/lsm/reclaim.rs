@@ -28,7 +28,10 @@ pub fn run(tree: &Tree) -> Result<(), EngineError> {
     while signals.next_work(Some(interval), |_, _| (Instant::now() >= due).then_some(())).is_some()
     {
         let (start, changes) = (Instant::now(), Some(tree.changes()));
-        if changes != examined && tree.reclaim()? {
+        if changes == examined {
+            // Spares only make writes cheaper, and nothing was written for an interval.
+            tree.release_spares();
+        } else if tree.reclaim()? {
             examined = changes;
         }
         due = Instant::now()
@@ -159,7 +162,7 @@ impl Tree {
         shared.signals.wait_until(|requests| requests.closing || !waits())
     }
 
-    fn release_spares(&self) {
+    pub fn release_spares(&self) {
         self.shared.versions.spares.release();
         wal::release_spares(&self.commit_log.log);
     }

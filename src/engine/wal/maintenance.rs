@@ -197,11 +197,14 @@ pub fn retire(
         let mut log = log.lock();
         let spare = given_back.inspect_err(|error| log.fail(error))?;
         log.pool.keep(spare)?;
-        log.pool.delete_beyond(spare_bytes);
+        let most = (spare_bytes / log.pool.segment_bytes()).max(1);
+        log.pool.delete_beyond(most as usize);
     }
 }
 
 /// Deletes the spare segments, except the one that the log needs next.
 pub(crate) fn release_spares(log: &Mutex<Log>) {
-    log.lock().pool.delete_beyond(0);
+    let mut log = log.lock();
+    let needed = usize::from(log.next.is_none());
+    log.pool.delete_beyond(needed);
 }

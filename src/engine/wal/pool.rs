@@ -63,10 +63,8 @@ impl Pool {
         Ok(())
     }
 
-    /// Deletes files until the others are no larger than this together. One always stays.
-    pub fn delete_beyond(&mut self, bytes: u64) {
-        let most = (bytes / self.segment_bytes).max(1);
-        while self.kept.len() as u64 > most
+    pub fn delete_beyond(&mut self, most: usize) {
+        while self.kept.len() > most
             && let Some(spare) = self.kept.pop()
         {
             self.folder.remove(&spare.name);

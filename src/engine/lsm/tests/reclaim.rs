@@ -94,3 +94,24 @@ fn the_thread_reclaims_without_being_asked() {
     };
     assert!((0..12_000).any(is_empty));
 }
+
+#[test]
+fn an_idle_or_closed_engine_keeps_no_spare_tables() {
+    for reclaim_interval in [Duration::from_secs(3_600), Duration::from_millis(200)] {
+        let dir = folder();
+        let options = Options { reclaim_interval, ..options() };
+        let lsm = open_with(options, dir.path(), Box::new(Eager { at: 3 })).unwrap();
+        let mut keys = (0..1_000_000).map(|it| it * 7 % 1_100);
+        while lsm.stats().spare_bytes == 0 {
+            write(&lsm, keys.by_ref().take(100), |key| put(key, [1; 240]));
+        }
+        if reclaim_interval.as_secs() > 0 {
+            lsm.close().unwrap();
+        }
+        let has_none = |_| {
+            std::thread::sleep(Duration::from_millis(10));
+            lsm.stats().spare_bytes == 0
+        };
+        assert!((0..12_000).any(has_none));
+    }
+}
