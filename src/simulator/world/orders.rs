@@ -120,6 +120,17 @@ impl World {
         !self.recoveries.all.is_empty() && members.all(|id| !self.knows_recoveries(id))
     }
 
+    /// Whether the founders that survived have lost their disks, and started without a search. Their
+    /// files then name no node that could tell them of the recovery.
+    pub(crate) fn has_stranded_founders(&self) -> bool {
+        let founders = self.ids().take(self.config.members.into());
+        let left = Vec::from_iter(founders.filter(|id| !self.has_removed(*id)));
+        self.files.found.is_none()
+            && !self.recoveries.all.is_empty()
+            && !left.is_empty()
+            && !left.into_iter().any(|id| self.knows_recoveries(id))
+    }
+
     /// Whether a survivor has accepted a recovery that has not ended.
     pub(crate) fn is_recovering(&self) -> bool {
         let is_busy = |it: &Node| it.awaits_recovery() || it.cluster_state().is_recovering();

@@ -6,7 +6,7 @@ use crate::scenario::SentRequest;
 use crate::world::{Setting, World};
 use bytes::Bytes;
 use quorate_api::keyspace::{Keyspace, Purge};
-use quorate_api::{Level, Operation, Outcome, Reply};
+use quorate_api::{Failure, Level, Operation, Outcome, Reply};
 use quorate_config::Replication;
 use quorate_protocol::{ClientTag, Node, storage};
 use quorate_strategies::NodeId;
@@ -294,7 +294,10 @@ impl Checker {
         let is_apart = differs && (self.may_fork(world) || self.is_left_behind(world, sent))
             || self.is_linearizable(sent) && self.may_be_a_new_cluster(world, node);
         match reply {
-            Reply::Failed(failure) if failure.outcome() == Outcome::NotDone => {}
+            // A failed condition shows the key's version, as a read does.
+            Reply::Failed(failure)
+                if failure.outcome() == Outcome::NotDone
+                    && !matches!(failure, Failure::OtherVersion { .. }) => {}
             _ if is_apart => {
                 self.keyspaces.forked.insert(key.clone());
             }

@@ -42,7 +42,9 @@ impl Checker {
             Some("lost nodes had changed the cluster before a recovery")
         } else if members.all(|id| world.node(id).is_none()) || world.has_forgotten_recovery() {
             Some("every member has lost its disk")
-        } else if world.ids().any(|id| self.may_be_a_new_cluster(world, id)) {
+        } else if world.has_stranded_founders()
+            || world.ids().any(|id| self.may_be_a_new_cluster(world, id))
+        {
             Some("most founders have lost their disks, and have missed a change")
         } else {
             self.has_oversized_key.then_some("the copies of a key are too large to be merged")
