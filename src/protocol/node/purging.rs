@@ -11,7 +11,12 @@ impl Node {
 
     pub(super) fn load_purges(&mut self) {
         let all = self.epochs.agreement().map_or(&[][..], |it| &it.purges);
-        self.keyspaces.set_purges(self.purger.pending(all));
+        let pending = self.purger.pending(all);
+        // Clients keep the contexts of purged records, whose counters may be ahead of the clock.
+        if pending.iter().any(|it| !self.keyspaces.purges().contains(it)) {
+            self.clock.renew_actor();
+        }
+        self.keyspaces.set_purges(pending);
     }
 
     pub(super) fn go_on_purging(&mut self, now: Now, out: &mut Vec<Effect>) {
