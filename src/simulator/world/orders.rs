@@ -120,8 +120,8 @@ impl World {
         !self.recoveries.all.is_empty() && members.all(|id| !self.knows_recoveries(id))
     }
 
-    /// Whether the founders that survived have lost their disks, and started without a search. Their
-    /// files then name no node that could tell them of the recovery.
+    /// Whether the founders that survived have lost their disks, and started without a search.
+    /// Their files then name no node that could tell them of the recovery.
     pub(crate) fn has_stranded_founders(&self) -> bool {
         let founders = self.ids().take(self.config.members.into());
         let left = Vec::from_iter(founders.filter(|id| !self.has_removed(*id)));
