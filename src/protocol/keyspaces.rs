@@ -141,6 +141,16 @@ impl Keyspaces {
         purge::covers(&self.purges, key)
     }
 
+    /// Whether a listing could show values that a drop has deleted. Behind its fence, the other
+    /// members may have ended it already.
+    pub fn may_list_dropped(&self, prefix: &[u8]) -> bool {
+        let deletes =
+            self.fence.as_ref().filter(|it| matches!(it.tolerates, Tolerated::Everything));
+        deletes.is_some_and(|it| {
+            self.is_fenced(prefix) || it.keyspace.prefix.as_bytes().starts_with(prefix)
+        }) || self.purges.iter().any(|it| it.overlaps(prefix))
+    }
+
     /// Refuses the keys of these keyspaces until [`Self::settle`].
     pub fn declare(&mut self, keyspaces: Vec<Keyspace>) {
         self.declared = keyspaces;

@@ -195,7 +195,7 @@ impl Node {
 
     fn list(&mut self, now: Now, from: NodeId, request: Box<ListRequest>, out: &mut Vec<Effect>) {
         let (_, replica, mut ctx) = self.split(now, out);
-        if ctx.keyspaces.purges().iter().any(|it| it.overlaps(&request.prefix)) {
+        if ctx.keyspaces.may_list_dropped(&request.prefix) {
             let reason = Refused::OtherEpoch { epoch: ctx.routing.epoch() };
             return ctx.send(from, Message::Refused { id: request.id, reason });
         }
