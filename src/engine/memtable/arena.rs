@@ -1,9 +1,19 @@
 //! The memory of one shard: allocated front to back, and freed all at once.
+//!
+//! It comes from the operating system, and goes back there. An allocator would keep the pages of a
+//! flushed memtable for seconds, beside all that a flush and a compaction need.
 
-/// Each new chunk is a quarter of the current memory, within these limits. So only a small part of
-/// the memory is unused.
-const SMALLEST_CHUNK_BYTES: usize = 1 << 10;
-const LARGEST_CHUNK_BYTES: usize = 256 << 10;
+use memmap2::MmapMut;
+use std::alloc::{Layout, handle_alloc_error};
+
+/// It is longer than any entry. Only the pages that were written take memory.
+pub const CHUNK_BYTES: usize = 1 << 20;
+
+/// Zeros. Like any other allocation, it ends the process if there is no memory.
+pub fn map(bytes: usize) -> MmapMut {
+    let layout = || Layout::array::<u8>(bytes).unwrap_or(Layout::new::<u8>());
+    MmapMut::map_anon(bytes).unwrap_or_else(|_| handle_alloc_error(layout()))
+}
 
 /// An address in an arena.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,24 +34,21 @@ impl At {
 
 #[derive(Default)]
 pub struct Arena {
-    /// The chunks never grow, so their bytes never move.
-    chunks: Vec<Vec<u8>>,
+    chunks: Vec<MmapMut>,
+    /// Of the last chunk.
     used_bytes: usize,
 }
 
 impl Arena {
     /// Allocates `bytes` bytes, filled with zeros.
     pub fn reserve(&mut self, bytes: usize) -> At {
-        let fits = |chunk: &Vec<u8>| chunk.capacity() - chunk.len() >= bytes;
-        if !self.chunks.last().is_some_and(fits) {
-            let share = (self.used_bytes / 4).clamp(SMALLEST_CHUNK_BYTES, LARGEST_CHUNK_BYTES);
-            self.chunks.push(Vec::with_capacity(share.max(bytes)));
+        if self.chunks.last().is_none_or(|chunk| chunk.len() - self.used_bytes < bytes) {
+            self.chunks.push(map(CHUNK_BYTES));
+            self.used_bytes = 0;
         }
+        let at = At { chunk: self.chunks.len() as u32 - 1, offset: self.used_bytes as u32 };
         self.used_bytes += bytes;
-        let chunk = self.chunks.len() - 1;
-        let offset = self.chunks[chunk].len();
-        self.chunks[chunk].resize(offset + bytes, 0);
-        At { chunk: chunk as u32, offset: offset as u32 }
+        at
     }
 
     pub fn bytes(&self, at: At) -> &[u8] {

@@ -37,6 +37,7 @@
 //!   with values of 100 bytes, this takes about 100 ms.
 
 mod arena;
+mod index;
 mod order;
 mod shard;
 mod undo;
@@ -112,7 +113,7 @@ impl std::hash::Hash for Raw<'_> {
     }
 }
 
-/// The hash tables use the lowest bits and the highest seven, so this uses other bits.
+/// The hash tables use the lowest bits, so this uses others.
 fn shard_of(hash: u64) -> usize {
     (hash >> 40) as usize % SHARDS
 }

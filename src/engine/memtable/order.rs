@@ -134,7 +134,7 @@ impl Order {
             }
         }
         let shared = shared_bytes(new.keys().map(|(key, _)| key));
-        let sorted = sorted(new.keys(), shared, |(key, _)| key);
+        let sorted = sorted((new.keys(), new.len()), shared, |(key, _)| key);
         let mut rest = &sorted[..];
         while let Some((_, (first, _))) = rest.first() {
             let next = self.lists.range::<[u8], _>((Excluded(*first), Unbounded)).next();
@@ -188,11 +188,12 @@ fn shared_bytes<'a>(mut keys: impl Iterator<Item = &'a [u8]>) -> usize {
 /// Sorts items by their keys. The first `shared` bytes of all keys are the same. To be fast, this
 /// compares the next eight bytes as numbers, and compares the whole keys only if these are equal.
 fn sorted<'k, T: Copy>(
-    items: impl Iterator<Item = T>,
+    (items, count): (impl Iterator<Item = T>, usize),
     shared: usize,
     key: impl Fn(T) -> &'k [u8],
 ) -> Vec<(u64, T)> {
-    let mut sorted: Vec<(u64, T)> = items.map(|item| (head(&key(item)[shared..]), item)).collect();
+    let mut sorted = Vec::with_capacity(count);
+    sorted.extend(items.map(|item| (head(&key(item)[shared..]), item)));
     sorted.sort_unstable_by(|(a_head, a), (b_head, b)| {
         a_head.cmp(b_head).then_with(|| key(*a)[shared..].cmp(&key(*b)[shared..]))
     });
@@ -201,11 +202,14 @@ fn sorted<'k, T: Copy>(
 
 /// The positions of all keys, in the order of the keys.
 pub fn sorted_places<S: Deref<Target = Shard>>(shards: &[S]) -> impl Iterator<Item = Place> {
-    let places = || {
-        let numbered = shards.iter().enumerate();
-        numbered.flat_map(|(number, shard)| shard.keys().iter().map(move |at| (number as u8, *at)))
+    // With the index of a key instead of its address, the list takes a third less memory.
+    let numbered = || {
+        let lengths = shards.iter().map(|shard| shard.keys().len() as u32);
+        (0..).zip(lengths).flat_map(|(shard, keys)| (0..keys).map(move |at| (shard, at)))
     };
-    let key = |(shard, at): Place| shards[usize::from(shard)].key(at);
-    let shared = shared_bytes(places().map(key));
-    sorted(places(), shared, key).into_iter().map(|(_, place)| place)
+    let place = |(shard, at): (u8, u32)| (shard, shards[usize::from(shard)].keys()[at as usize]);
+    let key = |number: (u8, u32)| shards[usize::from(number.0)].key(place(number).1);
+    let shared = shared_bytes(numbered().map(key));
+    let count = shards.iter().map(|shard| shard.keys().len()).sum();
+    sorted((numbered(), count), shared, key).into_iter().map(move |(_, number)| place(number))
 }

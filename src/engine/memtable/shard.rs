@@ -11,10 +11,10 @@
 //! its own buffer, and the entry has the index of this buffer.
 
 use super::arena::{Arena, At};
+use super::index::Index;
 use super::undo::{OpenScans, Undo};
 use crate::entry::{Found, Item, Kind};
 use bytes::Bytes;
-use hashbrown::HashTable;
 
 const HEADER_BYTES: usize = 8 + 8 + 4 + 4 + 2 + 1;
 /// Values above this size have their own buffers.
@@ -23,22 +23,16 @@ const LARGE_BYTES: usize = 64 << 10;
 const SEPARATE: u32 = u32::MAX;
 /// The value of `room` if the entry has moved. `sequence` is then its new address.
 const MOVED: u32 = u32::MAX - 1;
-/// The average memory for each key in the hash table and in the list of keys.
-const KEY_OVERHEAD_BYTES: usize = 16 * 3 / 2 + 8;
+/// The average memory for each key: in the hash table, in the list of keys, and in the sorted list
+/// of a flush, which one of two memtables has.
+const KEY_OVERHEAD_BYTES: usize = 16 + 8 + 16 / 2;
 
 /// The memory for an entry, without its key and its value.
 pub const OVERHEAD_BYTES: usize = HEADER_BYTES + KEY_OVERHEAD_BYTES;
 
-#[derive(Clone, Copy)]
-struct Slot {
-    hash: u64,
-    /// The first address of the key.
-    first: At,
-}
-
 #[derive(Default)]
 pub struct Shard {
-    table: HashTable<Slot>,
+    table: Index,
     arena: Arena,
     /// The first addresses of all keys, in the order in which the keys were added.
     keys: Vec<At>,
@@ -107,13 +101,12 @@ impl Shard {
     }
 
     fn first_place(&self, hash: u64, key: &[u8]) -> Option<At> {
-        let same = |slot: &Slot| slot.hash == hash && self.key(slot.first) == key;
-        self.table.find(hash, same).map(|slot| slot.first)
+        self.table.find(hash, |first| self.key(first) == key)
     }
 
     /// The first address of some key with this hash.
     pub fn likely_place(&self, hash: u64) -> Option<At> {
-        self.table.find(hash, |slot| slot.hash == hash).map(|slot| slot.first)
+        self.table.find(hash, |_| true)
     }
 
     /// Reads a byte from each of the first cache lines of an entry.
@@ -186,7 +179,7 @@ impl Shard {
         let Some((first, at, old)) = place else {
             let (first, taken) = self.add(sequence, key, item);
             self.keys.push(first);
-            self.table.insert_unique(hash, Slot { hash, first }, |slot| slot.hash);
+            self.table.insert(hash, first);
             return taken + KEY_OVERHEAD_BYTES;
         };
         if old.room != SEPARATE && item.value.len() <= old.room as usize {
