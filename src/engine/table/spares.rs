@@ -13,7 +13,7 @@
 //! * A file is kept only once no durable edit names its table and no reader holds it. A section's
 //!   checksum covers the table's number, so the old content never passes for the new table's.
 //! * A file that has a second name belongs to a snapshot, and is not reused.
-//! * The total size of the kept files is limited: by a setting, and to half the size of the tables.
+//! * The total size of the kept files is limited: by a setting, and by the size of the tables.
 //!
 //! Commits wait for flushes rather than for compactions, so a compaction leaves some spares to
 //! flushes.
@@ -27,7 +27,10 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 const EXTENSION: &str = "retired";
 
 /// How many times larger than the spares the tables are at least.
-const TABLES_TO_SPARES: u64 = 2;
+const TABLES_TO_SPARES: u64 = 8;
+
+/// A small store may keep more, so that it has one for a flush: so much, up to half of its tables.
+const ONE_TABLE_BYTES: u64 = 17 << 20;
 
 struct Spare {
     name: String,
@@ -70,7 +73,8 @@ impl Spares {
     }
 
     fn most_bytes(&self) -> u64 {
-        self.limit_bytes.min(self.table_bytes.load(Relaxed) / TABLES_TO_SPARES)
+        let tables = self.table_bytes.load(Relaxed);
+        self.limit_bytes.min((tables / TABLES_TO_SPARES).max(ONE_TABLE_BYTES.min(tables / 2)))
     }
 
     /// The total size of all spares.
@@ -157,4 +161,20 @@ impl Spares {
 pub fn is_spare(name: &str) -> bool {
     let digits = |stem: &str| stem.len() >= 12 && stem.bytes().all(|byte| byte.is_ascii_digit());
     name.split_once('.').is_some_and(|(stem, extension)| extension == EXTENSION && digits(stem))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_larger_store_keeps_a_smaller_part() {
+        let folder = Folder::new(std::sync::Arc::new(crate::disk::Real), "unused".as_ref());
+        let spares = Spares::new(&folder, 1 << 30);
+        let most_mib = [8, 100, 800, 80_000].map(|mib| {
+            spares.set_table_bytes(mib << 20);
+            spares.most_bytes() >> 20
+        });
+        assert_eq!(most_mib, [4, 17, 100, 1_024]);
+    }
 }
