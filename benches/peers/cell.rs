@@ -86,7 +86,7 @@ impl Cell {
         let mut measurement = match self.row {
             Row::Fill | Row::Overwrite => self.write_all()?,
             Row::FillSync1 | Row::FillSync16 => self.write_synced()?,
-            Row::Recovery => self.recover()?,
+            Row::Recovery | Row::Open => self.recover()?,
             _ => self.read()?,
         };
         measurement.load_before = load;

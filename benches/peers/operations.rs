@@ -33,7 +33,8 @@ impl<'a> Operations<'a> {
     /// The operation of one thread.
     pub fn prepare(&self, thread: usize) -> Operation<'a> {
         match self.row {
-            Row::Fill | Row::FillSync1 | Row::FillSync16 | Row::Recovery => self.fill(thread),
+            Row::Fill | Row::FillSync1 | Row::FillSync16 => self.fill(thread),
+            Row::Recovery | Row::Open => self.fill(thread),
             Row::Overwrite => self.overwrite(thread),
             Row::ReadHit => self.read(thread),
             Row::ReadMiss => self.miss(thread),

@@ -42,6 +42,8 @@ pub enum Row {
     ScanAfterWriting,
     /// Opening after `kill -9`, with everything in the log and nothing in tables.
     Recovery,
+    /// Opening the filled store after it was closed.
+    Open,
 }
 
 /// What lies in the folder before the cell begins.
@@ -67,6 +69,7 @@ impl Row {
             Row::ReadHit | Row::ReadMiss | Row::Scan100 | Row::YcsbC => Ground::Filled,
             Row::Overwrite | Row::YcsbA | Row::YcsbB | Row::YcsbF => Ground::Copy,
             Row::ReadWhileWriting | Row::ScanWhileWriting | Row::ScanAfterWriting => Ground::Copy,
+            Row::Open => Ground::Filled,
             Row::Recovery => Ground::Killed,
         }
     }
@@ -75,16 +78,16 @@ impl Row {
     pub fn goal(self) -> f64 {
         match self {
             Row::Fill | Row::FillSync16 => 1.3,
-            Row::FillSync1 | Row::ReadMiss | Row::Recovery => 1.0,
+            Row::FillSync1 | Row::ReadMiss | Row::Recovery | Row::Open => 1.0,
             Row::ScanWhileWriting | Row::ScanAfterWriting => 1.0,
             Row::Scan100 => 1.5,
             _ => 1.2,
         }
     }
 
-    /// Recovery is milliseconds, everything else operations in a second.
+    /// Opening is milliseconds, everything else operations in a second.
     pub fn lower_is_better(self) -> bool {
-        self == Row::Recovery
+        matches!(self, Row::Recovery | Row::Open)
     }
 
     pub fn is_synced(self) -> bool {

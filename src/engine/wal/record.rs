@@ -30,7 +30,7 @@ const MIN_CHANGE_BYTES: usize = 3;
 /// The largest buffer that is kept for the next group.
 const KEPT_BYTES: usize = 4 << 20;
 /// How many offsets are searched for a header at the same time.
-const SEARCHED: usize = 128;
+const SEARCHED: usize = 256;
 const KIND_BITS: u8 = 3;
 const EXPIRES: u8 = 4;
 
@@ -286,15 +286,27 @@ pub fn find_headers(
     let places = (bytes.len() + 1).saturating_sub(HEADER_BYTES);
     let block =
         move |begin: usize| &bytes[begin..(begin + SEARCHED).min(places) + HEADER_BYTES - 1];
-    let any = move |begin: &usize| {
-        block(*begin).windows(HEADER_BYTES).fold(false, |any, bytes| any | possible(bytes))
-    };
+    let any = move |begin: &usize| may_have_number(&block(*begin)[16..], from, count);
     let near = (0..places).step_by(SEARCHED).filter(any);
     near.flat_map(move |begin| {
         let places = block(begin).windows(HEADER_BYTES).enumerate();
         places.filter(move |(_, bytes)| possible(bytes)).filter_map(move |(at, bytes)| {
             let offset = offset + (begin + at) as u64;
             Header::read(seed, offset, bytes).map(|header| (offset, header))
+        })
+    })
+}
+
+/// False only if no eight of these bytes are one of `count` numbers from `from` on. It compares
+/// halves of numbers, four at a time on any x86-64 or ARM processor.
+fn may_have_number(bytes: &[u8], from: u64, count: u64) -> bool {
+    let Ok(count) = u32::try_from(count) else { return true };
+    let (from_low, from_high) = (from as u32, (from >> 32) as u32);
+    (0..4).any(|phase| {
+        let halves = bytes.get(phase..).unwrap_or_default().as_chunks::<4>().0;
+        halves.iter().zip(halves.get(1..).unwrap_or_default()).fold(false, |any, (low, high)| {
+            let (low, high) = (u32::from_le_bytes(*low), u32::from_le_bytes(*high));
+            any | (low.wrapping_sub(from_low) < count) & (high.wrapping_sub(from_high) < 2)
         })
     })
 }
