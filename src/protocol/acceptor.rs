@@ -17,6 +17,7 @@
 
 use quorate_api::{Ballot, Refused};
 use quorate_strategies::conflict::{Answer, Record, Shown, Sibling};
+use smallvec::SmallVec;
 
 /// The size of a version of a linearizable key.
 pub const VERSION_BYTES: usize = 16;
@@ -27,13 +28,12 @@ const HEAD: usize = 32;
 
 /// The promised ballot in a record, and the ballot of its accepted value.
 pub fn ballots(record: &Record) -> (Ballot, Ballot) {
-    let read = |at: usize| {
-        let number = |at: usize| {
-            let bytes = record.context().get(at..at + 8).and_then(|bytes| bytes.first_chunk::<8>());
-            bytes.map_or(0, |bytes| u64::from_be_bytes(*bytes))
-        };
-        Ballot { number: number(at), actor: number(at + 8) }
+    let context = record.context();
+    let number = |at: usize| {
+        let bytes = context.get(at..).and_then(|bytes| bytes.first_chunk::<8>());
+        bytes.map_or(0, |bytes| u64::from_be_bytes(*bytes))
     };
+    let read = |at: usize| Ballot { number: number(at), actor: number(at + 8) };
     (read(0), read(16))
 }
 
@@ -96,7 +96,8 @@ pub fn next(held: &Record, round: &[u8], value: Sibling) -> Record {
 /// A record with the same value and other ballots.
 fn with_ballots(promised: Ballot, accepted: Ballot, record: Record, is_copy: bool) -> Record {
     let numbers = [promised.number, promised.actor, accepted.number, accepted.actor];
-    let mut context = numbers.iter().flat_map(|number| number.to_be_bytes()).collect::<Vec<_>>();
+    let mut context =
+        SmallVec::<[u8; 256]>::from_slice(numbers.map(u64::to_be_bytes).as_flattened());
     context.extend_from_slice(versions(&record));
     context.extend(is_copy.then_some(1));
     record.with_context(&context)

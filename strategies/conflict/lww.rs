@@ -66,6 +66,11 @@ impl Resolver for LastWriteWins {
     }
 
     fn merge(&self, left: &Record, right: &Record) -> Record {
+        match order_by_time(left, right) {
+            Ordering::Less => return right.clone(),
+            Ordering::Greater => return left.clone(),
+            Ordering::Equal => {}
+        }
         let Some(winner) = left.siblings().chain(right.siblings()).max_by(order) else {
             return Record::default();
         };
@@ -99,6 +104,9 @@ impl Resolver for LastWriteWins {
     }
 
     fn newer_version(&self, written: &Record, local: &Record) -> Option<Bytes> {
+        if order_by_time(local, written).is_lt() {
+            return None;
+        }
         let (written, local) = (written.first()?, local.first()?);
         order(&local, &written).is_gt().then(|| Bytes::copy_from_slice(local.version))
     }
@@ -130,6 +138,13 @@ fn version(time: u64, stamp: Stamp) -> Bytes {
 fn time_of(version: &[u8]) -> Option<u64> {
     let (time, rest) = version.split_first_chunk::<8>()?;
     [8, 16].contains(&rest.len()).then(|| u64::from_be_bytes(*time))
+}
+
+/// Nearly always the timestamps decide between two records. Equal: [`order`] must.
+#[inline]
+fn order_by_time(left: &Record, right: &Record) -> Ordering {
+    let versions = left.only_version().zip(right.only_version());
+    versions.map_or(Ordering::Equal, |(left, right)| time_of(left).cmp(&time_of(right)))
 }
 
 /// Compares two values of a key. The greater one wins. Versions of other strategies are older than

@@ -116,6 +116,7 @@ impl Record {
     }
 
     /// The writes that the record has seen. Empty if the conflict strategy does not need this.
+    #[inline]
     pub fn context(&self) -> &[u8] {
         Input { bytes: &self.0, offset: 1 }.slice().unwrap_or_default()
     }
@@ -129,8 +130,11 @@ impl Record {
     }
 
     /// The only version, for strategies that keep one.
+    #[inline]
     pub fn first(&self) -> Option<Sibling<'_>> {
-        self.siblings().next()
+        let mut input = Input { bytes: &self.0, offset: 1 };
+        input.slice().and_then(|_| input.number()).ok().filter(|count| *count > 0)?;
+        input.sibling().ok()
     }
 
     /// Whether it has no context, and this sibling is its only one. A sibling of another record
@@ -140,9 +144,21 @@ impl Record {
             && self.0.as_ptr_range().contains(&sibling.version.as_ptr())
     }
 
+    /// Its version, if it has no context and exactly one sibling.
+    #[inline]
+    pub(super) fn only_version(&self) -> Option<&[u8]> {
+        Input { bytes: self.0.strip_prefix(&[FORMAT, 0, 1])?, offset: 0 }.slice().ok()
+    }
+
     /// The same siblings with another context.
     pub fn with_context(&self, context: &[u8]) -> Record {
-        Record::new(context, &self.siblings().collect::<Vec<_>>())
+        let mut input = Input { bytes: &self.0, offset: 1 };
+        let siblings = input.slice().map_or(&[][..], |_| &self.0[input.offset..]);
+        let mut out = Vec::with_capacity(1 + bytes_len(context) + siblings.len());
+        out.push(FORMAT);
+        put_bytes(&mut out, context);
+        out.extend_from_slice(siblings);
+        Record(out.into())
     }
 
     /// Keeps a part of this record, without a copy. Other bytes are copied.
@@ -281,6 +297,7 @@ impl<'a> Input<'a> {
         Ok(slice)
     }
 
+    #[inline(always)]
     fn sibling(&mut self) -> Result<Sibling<'a>, Malformed> {
         let version = self.slice()?;
         let (offset, kind) = (self.offset, self.byte()?);
