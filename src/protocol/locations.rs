@@ -1,4 +1,4 @@
-//! The data centres of the members, and of the owners of one key.
+//! The data centres and racks of the members, and of the owners of one key.
 
 use crate::Settings;
 use crate::routing::Set;
@@ -11,6 +11,7 @@ pub(super) struct Locations {
     names: Vec<String>,
     /// Indexes of `names`.
     centers: BTreeMap<NodeId, usize>,
+    racks: BTreeMap<NodeId, String>,
 }
 
 /// Where the owners of a key are, as its coordinator sees them.
@@ -27,10 +28,11 @@ impl Locations {
     pub fn new(settings: &Settings) -> Locations {
         let topologies = [&settings.topology].into_iter().chain(&settings.next);
         let members = topologies.flat_map(|it| &it.members);
+        let racks = members.clone().map(|it| (it.id, it.rack.clone())).collect();
         let named = BTreeMap::from_iter(members.map(|it| (it.id, it.data_center.clone())));
         let names = Vec::from_iter(BTreeSet::from_iter(named.values().cloned()));
         let centers = named.iter().map(|(id, name)| (*id, names.partition_point(|it| it < name)));
-        Locations { centers: centers.collect(), names }
+        Locations { centers: centers.collect(), racks, names }
     }
 
     #[inline]
@@ -49,6 +51,10 @@ impl Locations {
 
     pub fn are_together(&self, one: NodeId, other: NodeId) -> bool {
         self.center(one) == self.center(other)
+    }
+
+    pub fn share_a_rack(&self, one: NodeId, other: NodeId) -> bool {
+        self.are_together(one, other) && self.racks.get(&one) == self.racks.get(&other)
     }
 
     pub fn sites(&self, owners: &[NodeId], coordinator: NodeId) -> Sites {

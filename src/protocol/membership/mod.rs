@@ -454,7 +454,7 @@ impl Membership {
     /// Lets other members that are alive stand in for owners that are not. All coordinators that
     /// see the same members alive choose the same ones. `spread` differs between keys, so that the
     /// work of one owner is not that of one stand-in. Each comes from the owner's data centre if
-    /// possible.
+    /// possible, and there from a rack that has no other copy.
     pub fn stand_in(
         &self,
         owners: &mut Owners,
@@ -471,8 +471,12 @@ impl Membership {
         let first = spread.checked_rem(helpers.len()).unwrap_or(0);
         helpers.rotate_left(first);
         for position in absent.positions() {
-            let is_near = |id: &NodeId| locations.are_together(*id, owners.at(position));
-            if let Some(near) = helpers.iter().position(is_near) {
+            let holders = owners.all().minus(absent).union(owners.stand_ins());
+            let shares =
+                |id| holders.positions().any(|at| locations.share_a_rack(id, owners.at(at)));
+            let near = helpers.iter().enumerate();
+            let near = near.filter(|(_, id)| locations.are_together(**id, owners.at(position)));
+            if let Some((near, _)) = near.min_by_key(|(_, id)| shares(**id)) {
                 owners.replace(position, helpers.remove(near));
             }
         }

@@ -359,3 +359,19 @@ fn a_stand_in_leaves_although_no_pass_hands_all_copies_back() {
     cluster.run(120_000 * MS);
     assert_eq!(cluster.node(2).epoch(), 3);
 }
+
+#[test]
+fn a_stand_in_is_not_in_the_rack_of_another_replica() {
+    let mut settings = settings(6, 3);
+    settings.replication.sloppy = true;
+    let rack = |id: u64| id % 3;
+    settings.topology.members.iter_mut().for_each(|it| it.rack = rack(it.id.0).to_string());
+    let mut cluster = Cluster::start(settings);
+    let other = lose(&mut cluster, &[1]);
+    for key in ["a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l"] {
+        token(cluster.call(other, put(key, "red")));
+    }
+    cluster.run(10 * MS);
+    let keepers = cluster.disks.iter().filter(|it| it.1.keys().any(|key| storage::is_copy(key)));
+    assert_eq!(Vec::from_iter(keepers.map(|it| it.0.0)), [4]);
+}
