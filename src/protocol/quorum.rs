@@ -127,6 +127,11 @@ impl Quorum {
         self.clauses().all(|(among, needed)| among.intersection(by).len() >= needed)
     }
 
+    /// Whether its first clause needs more than half of these owners.
+    pub fn is_majority_of(&self, owners: &Owners) -> bool {
+        2 * usize::from(self.needed[0]) > owners.len()
+    }
+
     /// The owners whose answers count.
     pub fn voters(&self) -> Set {
         self.lacking(Set::default())

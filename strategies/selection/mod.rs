@@ -6,7 +6,7 @@
 //! ```
 //!
 //! The choice decides latency and load, never a guarantee: the node offers only replicas that
-//! count, and asks all others after `hedge_ms`. Writes and Paxos go to all replicas.
+//! count, and asks all others after `hedge_ms`. Writes go to all replicas, also under Paxos.
 //!
 //! # Invariants (tested for every strategy in `quorate-laws`)
 //!

@@ -38,6 +38,7 @@ mod register;
 mod request;
 mod restore;
 mod scan;
+mod slack;
 mod stand_ins;
 mod streaks;
 mod turns;
@@ -97,6 +98,8 @@ pub(super) struct Coordinator {
     /// Requests that have their reply, oldest first. Some were removed from `pending` since.
     lingering: VecDeque<RequestId>,
     turns: Turns,
+    /// See `slack.rs`.
+    needs_all_until_us: u64,
     /// The reads that rebuild damaged copies, at most one for each key. Some have ended since.
     rebuilds: BTreeMap<Bytes, RequestId>,
     pub handoff: Handoff,
@@ -128,6 +131,7 @@ impl Coordinator {
             writes: 0,
             lingering: VecDeque::new(),
             turns: Turns::new(sequence),
+            needs_all_until_us: 0,
             repairable_here: BTreeSet::new(),
             rebuilds: BTreeMap::new(),
             handoff: Handoff::new(now_us, sequence, members),
@@ -217,7 +221,11 @@ impl Coordinator {
     ) -> Result<(), Failure> {
         let change = request::change(ctx, operation);
         let pending = match change {
-            None => Pending::Read(Read::new(ctx, asked, Purpose::Reply)?),
+            None => {
+                let read = Read::new(ctx, asked, Purpose::Reply)?;
+                self.note_level(&read, ctx.now.mono_us);
+                Pending::Read(read)
+            }
             // A delete without a context deletes the versions that a read finds. A single owner
             // may not have them all.
             Some(change) if context.is_none() && request::removes(ctx, &asked.key, &change) => {
@@ -326,7 +334,7 @@ impl Coordinator {
                 Pending::Read(read) => read.disconnected(ctx, id, peer),
                 Pending::Write(write) => write.disconnected(ctx, id, peer),
                 Pending::Scan(scan) => scan.disconnected(ctx, peer),
-                Pending::Proposal(_) => {}
+                Pending::Proposal(proposal) => proposal.disconnected(ctx, id, peer),
             });
         }
     }

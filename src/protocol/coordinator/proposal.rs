@@ -32,6 +32,7 @@
 //! * An owner with a damaged copy of a linearizable key has lost its promises. It cannot vote on
 //!   this key until its disk is replaced.
 
+mod majority;
 mod phase;
 mod recall;
 mod retry;
@@ -113,6 +114,8 @@ struct Repair {
 struct CurrentAttempt {
     began_us: u64,
     asked: Set,
+    /// Live owners that a get has not asked yet.
+    spare: Set,
     answered: Set,
     refused: Set,
     /// Whether an owner has promised a higher ballot to another coordinator.
@@ -262,7 +265,7 @@ impl Proposal {
         if !self.quorum.is_met(ctx.membership.alive(&self.owners)) {
             // It would only load the owners that are left. The next attempt looks again.
         } else if !self.has_turn {
-            self.ask(ctx, id, |request| Message::Read { request });
+            self.ask_for_values(ctx, id);
         } else {
             self.expect_promises(ctx);
             if !self.recall(ctx, id) {
@@ -365,7 +368,10 @@ impl Proposal {
             Phase::Reading(it) if self.quorum.is_met(it.holders) && !self.lacks_owner(ctx) => {
                 self.read(ctx, id, it.record.clone(), it.holders);
             }
-            Phase::Reading(_) if have_all => self.try_later(ctx, id),
+            Phase::Reading(_) if have_all && self.current.spare.is_empty() => {
+                self.try_later(ctx, id)
+            }
+            Phase::Reading(_) if have_all => _ = self.ask_the_rest(ctx, id),
             _ => {}
         }
     }

@@ -159,6 +159,10 @@ impl Read {
         self
     }
 
+    pub fn is_of_minority(&self) -> bool {
+        !self.quorum.is_majority_of(&self.owners)
+    }
+
     pub fn purpose(&self) -> Purpose {
         self.purpose
     }

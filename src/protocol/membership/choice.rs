@@ -85,6 +85,12 @@ impl Membership {
         it
     }
 
+    /// Whether a member is known to be at most so far away.
+    pub fn is_within(&self, id: NodeId, round_trip_us: u64) -> bool {
+        let measured_us = || self.members[self.index(id)?].distance.us();
+        id == self.id || measured_us().is_some_and(|us| us <= round_trip_us)
+    }
+
     /// The owner that the selection strategy would ask next.
     pub fn reader(&mut self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
         let candidates = among.positions().map(|at| self.candidate(owners.at(at), now_us));

@@ -5,7 +5,7 @@ use crate::{Counters, Health, InFlight, Node, Now, Status, storage};
 use bytes::Bytes;
 use quorate_api::cluster::{Agreement, Hello, InactiveFeature, NodeInfo, SharedSettings};
 use quorate_api::guarantees::Guarantees;
-use quorate_api::{Header, Request};
+use quorate_api::{Header, Message, Request, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Resolver;
 use std::sync::Arc;
@@ -33,6 +33,18 @@ impl Node {
         let Now { mono_us: sent_us, wall_us } = now;
         let (heard, votes) = (self.peer_clocks.heard(to, sent_us), self.intake.votes());
         Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
+    }
+
+    /// The request of a message that this node sends, if no client depends on when it arrives.
+    #[doc(hidden)]
+    pub fn can_do_without(&self, to: NodeId, message: &Message, now: Now) -> Option<RequestId> {
+        self.coordinator.can_do_without(to, message, now.mono_us)
+    }
+
+    /// Whether the client of such a request has no reply yet.
+    #[doc(hidden)]
+    pub fn is_waiting(&self, id: RequestId) -> bool {
+        self.coordinator.is_waiting(id)
     }
 
     /// Whether this node is still reading its data from the other owners.

@@ -13,6 +13,7 @@ mod repair;
 mod replicas;
 mod scans;
 mod schedules;
+mod slack;
 mod stand_ins;
 mod streaming;
 mod watchers;

@@ -54,9 +54,9 @@ put n2 global later level=all
   8801.100 ms  n1 lives in epoch 3
   8801.300 ms  n2 lives in epoch 3
   8801.300 ms  n3 lives in epoch 3
- 15511.100 ms  n1 get lock: ann (quorum, 2 of 3) after 3.900 ms
- 15511.500 ms  n1 get local: nothing (all, 3 of 3) after 0.400 ms
- 15512.050 ms  n2 put global later: done (all, 3 of 3) after 0.550 ms
+ 15516.100 ms  n1 get lock: ann (quorum, 2 of 3) after 8.900 ms
+ 15516.500 ms  n1 get local: nothing (all, 3 of 3) after 0.400 ms
+ 15517.050 ms  n2 put global later: done (all, 3 of 3) after 0.550 ms
 
 # A node that returns is fenced by the first survivor that it reaches.
 restart n4
@@ -66,11 +66,11 @@ tick 5s
 get n1 global level=all
 get n1 local level=all
 ---
- 16512.050 ms  n4 marks n1 down
- 16512.050 ms  n4 marks n2 down
- 16512.050 ms  n4 marks n3 down
- 16512.050 ms  n4 marks n5 down
- 16512.050 ms  n4 marks n6 down
- 16512.050 ms  n4 put global stale: not done after 0.000 ms: the cluster has recovered without this node, which is therefore fenced. Stop it; its folder is kept. To use the machine again, run `quorate cluster join` with another id
- 21512.450 ms  n1 get global: later (all, 3 of 3) after 0.400 ms
- 21512.850 ms  n1 get local: nothing (all, 3 of 3) after 0.400 ms
+ 16517.050 ms  n4 marks n1 down
+ 16517.050 ms  n4 marks n2 down
+ 16517.050 ms  n4 marks n3 down
+ 16517.050 ms  n4 marks n5 down
+ 16517.050 ms  n4 marks n6 down
+ 16517.050 ms  n4 put global stale: not done after 0.000 ms: the cluster has recovered without this node, which is therefore fenced. Stop it; its folder is kept. To use the machine again, run `quorate cluster join` with another id
+ 21517.450 ms  n1 get global: later (all, 3 of 3) after 0.400 ms
+ 21517.850 ms  n1 get local: nothing (all, 3 of 3) after 0.400 ms

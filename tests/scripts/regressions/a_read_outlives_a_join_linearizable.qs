@@ -27,5 +27,5 @@ get n3 a
   3201.300 ms  n2 lives in epoch 3
   3201.300 ms  n3 lives in epoch 3
   3201.300 ms  n4 lives in epoch 3
-  3761.100 ms  n3 get a: v (quorum, 2 of 3) after 1760.000 ms
+  3791.100 ms  n3 get a: v (quorum, 2 of 3) after 1790.000 ms
   7951.500 ms  n3 get a: v (quorum, 2 of 3) after 0.400 ms

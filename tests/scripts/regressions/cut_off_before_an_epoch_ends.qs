@@ -77,4 +77,4 @@ k2 belongs to n6, n2, n4
   7400.400 ms  n5 hears n1 n2 n3
   7412.950 ms  n4 hears n6, n5 hears n6
   7413.150 ms  n6 hears n4 n5
- 12400.400 ms  n4 get k2: new (quorum, 2 of 3) after 0.400 ms
+ 12400.800 ms  n4 get k2: new (quorum, 2 of 3) after 0.800 ms

@@ -53,4 +53,4 @@ get n4 k1 as=c3k1
    316.361 ms  n3 add k1 -6: done (quorum, 3 of 5) after 15.961 ms
    316.361 ms  n3 add k1 -3: done (quorum, 3 of 5) after 15.461 ms
    356.332 ms  n5 add k1 -4: done (quorum, 3 of 5) after 56.332 ms
-   356.825 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.520 ms
+   356.875 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.570 ms

@@ -35,4 +35,4 @@ get n2 lock/a
   2022.400 ms  n3 put lock/a bob: not done after 20.400 ms: the key has another version than the one that was given
   2075.550 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 74.450 ms
   2081.100 ms  settled
-  2081.500 ms  n2 get lock/a: ann (quorum, 2 of 3) after 0.400 ms
+  2081.900 ms  n2 get lock/a: ann (quorum, 2 of 3) after 0.800 ms

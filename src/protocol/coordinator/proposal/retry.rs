@@ -111,6 +111,7 @@ impl Proposal {
         if !self.is_waiting() || !self.current.refused.insert(position) {
             return;
         }
+        self.ask_the_rest(ctx, id);
         self.current.is_in_doubt |= matches!(reason, Refused::Storage(_) | Refused::ReadOnly);
         if let Refused::OtherBallot { promised } = reason {
             self.highest = self.highest.max(promised);
@@ -225,7 +226,10 @@ impl Proposal {
             self.fail(ctx, failure);
             return None;
         }
-        if !matches!(self.phase, Phase::Queued) && now_us >= self.next_attempt_us {
+        if !matches!(self.phase, Phase::Queued)
+            && now_us >= self.next_attempt_us
+            && !self.hedge(ctx, id)
+        {
             // Without another coordinator, the cause must be that answers took too long.
             let has_majority = self.quorum.is_met(self.current.answered);
             if !self.current.is_contended && !self.current.asked.is_empty() && !has_majority {

@@ -116,6 +116,14 @@ impl Write {
         self.current.awaited().positions().map(|position| self.owners.at(position))
     }
 
+    /// Whether it needs a majority, and the other owners that were asked are one.
+    pub fn can_do_without(&self, owner: NodeId) -> bool {
+        let others = self.current.asked.minus(self.current.refused);
+        let is_met_without = |position| self.quorum.is_met(others.minus(Set::one(position)));
+        self.quorum.is_majority_of(&self.owners)
+            && self.owners.position(owner).is_some_and(is_met_without)
+    }
+
     /// Counts the owners that have never acknowledged the write.
     pub fn count_unacknowledged(&self, ctx: &mut StepContext) {
         if self.state != State::Failed {
