@@ -42,3 +42,28 @@ fn a_lone_node_serves_if_its_default_levels_need_no_other() {
     cluster.wait_for(1, "/health/ready", 503);
     cluster.wait_for(1, "/health/serving", 200);
 }
+
+#[test]
+fn two_nodes_on_each_of_three_hosts_serve_all_keys_without_one_host() {
+    let mut cluster = Cluster::prepare(6, "{io_threads: 1, limits: {memory_mib: 128}}");
+    for node in 1..=6 {
+        let mut file = std::fs::read_to_string(cluster.config_path(node)).unwrap();
+        for id in 1..=6 {
+            file =
+                file.replace(&format!("{{id: {id},"), &format!("{{id: {id}, rack: h{},", id % 3));
+        }
+        std::fs::write(cluster.config_path(node), file).unwrap();
+    }
+    cluster.start_all();
+    let ask = |cluster: &Cluster, method, key: u32, body: &str| {
+        cluster.request(2, method, &format!("/v1/kv/k{key}"), &[], body.as_bytes())
+    };
+    (0..100).for_each(|key| assert!(ask(&cluster, "PUT", key, "before").status < 300));
+    until("a host may stop", || cluster.cli("cluster can-stop n1 n4").code == 0);
+    assert_eq!(cluster.cli("cluster can-stop n1 n2").code, 1);
+    [1, 4].into_iter().for_each(|node| cluster.kill(node));
+    for key in 0..100 {
+        assert_eq!(ask(&cluster, "GET", key, "").text(), "before");
+        assert!(ask(&cluster, "PUT", key, "after").status < 300);
+    }
+}

@@ -69,6 +69,15 @@ pub struct ClusterExtras {
     #[serde(skip_serializing_if = "RedisMulti::refuses")]
     #[schemars(extend("default" = "refuse"))]
     pub redis_multi: RedisMulti,
+    /// Threads that read, write and encrypt for the connections of Redis clients and of the Rust
+    /// library. With 0, the thread that runs the protocol does that. Each needs a free core.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schemars(range(min = 0, max = 64), extend("default" = 0))]
+    pub io_threads: usize,
+}
+
+fn is_zero(count: &usize) -> bool {
+    *count == 0
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

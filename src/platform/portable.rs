@@ -46,6 +46,8 @@ pub(crate) fn claim_port(address: SocketAddr) -> io::Result<Socket> {
 
 pub fn set_timer_slack(_nanoseconds: u64) {}
 
+pub fn name_thread(_name: &std::ffi::CStr) {}
+
 /// No effect: POSIX would lower the priority of the whole process.
 pub fn set_thread_nice(_nice: i32) -> io::Result<()> {
     Ok(())

@@ -18,6 +18,8 @@ mod redis;
 mod replies;
 mod reservations;
 mod search;
+mod sessions;
+mod stragglers;
 mod timers;
 mod traces;
 mod warnings;
@@ -25,6 +27,8 @@ mod warnings;
 pub use search::SEEKING;
 
 use super::ServeError;
+use super::budget::Memory;
+use super::clients::{self, Clients, IoThreads, Session};
 use super::clocks::Clocks;
 use super::handle::STOPPING;
 use super::hot_keys::HotKeys;
@@ -33,7 +37,6 @@ use super::inbox::{Inbound, Receiver, Report, Sender};
 use super::metrics::DriverStats;
 use super::origin::Origin;
 use super::peers::Peers;
-use super::sessions::Sessions;
 use super::shared::Shared;
 use super::slow_log::SlowLog;
 use super::socket::Socket;
@@ -60,10 +63,6 @@ const ROUND_BYTES: usize = 32 << 20;
 
 /// So many loads take longer than an additional send.
 const MANY_LOADS: usize = 8;
-
-/// A request that has used up this part of its time before the node takes it is refused. Under
-/// overload the others are then answered in time, where all would be late.
-const SHED_PART: u32 = 2;
 
 /// Above this many bytes in unfinished requests, further writes are refused.
 const UNFINISHED_WRITES_MAX_BYTES: usize = 256 << 20;
@@ -100,8 +99,8 @@ pub struct Driver {
 
 #[derive(Default)]
 pub struct State {
-    sessions: Sessions,
-    redis: crate::redis::Clients,
+    clients: Clients,
+    redis: crate::redis::Service,
     waiting: Waiting,
     reserved: reservations::Reservations,
     timers: Timers,
@@ -121,6 +120,7 @@ pub struct State {
     /// The next round must not wait.
     at_once: bool,
     pace: Pace,
+    stragglers: stragglers::Stragglers,
     serves_until_us: u64,
     ended: bool,
     /// Since then clients have waited to be let in.
@@ -143,10 +143,9 @@ pub struct State {
 
 impl State {
     /// `effects` are those of the node's start. The first round carries them out.
-    pub fn new(effects: Vec<Effect>, memory: Arc<crate::budget::Memory>) -> Self {
-        let redis = crate::redis::Clients::new(Arc::clone(&memory));
+    pub fn new(effects: Vec<Effect>, memory: Arc<Memory>, threads: IoThreads) -> Self {
         let reserved = reservations::Reservations::new(Arc::clone(&memory));
-        State { effects, redis, reserved, sessions: Sessions::new(memory), ..State::default() }
+        State { effects, reserved, clients: Clients::new(memory, threads), ..State::default() }
     }
 }
 
@@ -167,6 +166,7 @@ impl Driver {
     /// Applies what the node file says to the shell around the node.
     pub fn configure(&mut self, config: &quorate_config::NodeSetup) {
         self.state.slow_log.threshold_us = u64::from(config.extras.cluster.timing.slow_ms) * 1_000;
+        self.state.stragglers = stragglers::Stragglers::new(config.cluster.timing.hedge_ms);
         self.storage.configure(config);
         self.state.file = Some(config.clone().into());
     }
@@ -175,8 +175,11 @@ impl Driver {
         while let Some(timer) = self.state.timers.due(until_us) {
             self.step(Input::Timer(timer));
             if timer == Timer::Judge {
-                self.state.sessions.recount();
-                self.state.redis.sweep();
+                self.state.clients.sweep();
+                if self.state.clients.threads.has_lost_one() {
+                    let (what, reason) = ("an I/O thread", "it has panicked".to_string());
+                    self.state.failed = Some(ServeError::Ended { what, reason });
+                }
                 self.state.hot_keys.age(self.now.mono_us);
                 self.publish_ready();
             }
@@ -185,21 +188,19 @@ impl Driver {
 
     fn handle(&mut self, inbound: Inbound) {
         match inbound {
-            Inbound::Client { mut stream, frames, permit, caller, tracing } => {
-                let id = self.state.sessions.next_id();
-                self.watch(&mut stream, Owner::Session(id));
-                self.state.sessions.open(Socket::new(stream, frames), permit, caller, tracing);
-                self.begin_session(id);
+            Inbound::Client { stream, frames, permit, caller, tracing } => {
+                let (socket, memory) = (Socket::new(stream, frames), &self.state.reserved.memory);
+                self.open_session(Session::new(socket, permit, caller, tracing, memory.clone()));
             }
             Inbound::Redis(connection) => self.open_redis(connection),
-            Inbound::RedisEvicted(id) => self.state.redis.evict(id),
+            Inbound::RedisEvicted(id) => self.state.clients.evict(id),
             Inbound::RedisWorked(ticket) => {
                 self.answer(Waiter::Redis(ticket), Reply::Read(Default::default()))
             }
             Inbound::Prepared(round) => {
                 self.node.prepared(self.now, round, &mut self.state.effects)
             }
-            Inbound::Shed(count) => self.state.sessions.shed(count - self.state.redis.shed(count)),
+            Inbound::Shed(count) => self.state.clients.shed(count),
             Inbound::Peer { stream, frames, first, certified } => {
                 self.accept_peer(Socket::new(stream, frames), first, certified)
             }
@@ -244,26 +245,14 @@ impl Driver {
                 let _ = reply.send(Box::new(self.report()));
             }
             Inbound::SlowLog(reply) => drop(reply.send(self.state.slow_log.entries())),
-            Inbound::Stopping => {
-                for id in self.state.sessions.ids() {
-                    self.state.sessions.announce_end(id, STOPPING);
-                }
-            }
+            Inbound::Stopping => self.state.clients.announce_end(STOPPING),
             Inbound::Drain(reply) => self.drain(reply),
             Inbound::End => self.state.ended = true,
         }
     }
 
-    fn begin_session(&mut self, id: super::inbox::SessionId) {
-        self.take_requests(id);
-        if self.shared.is_stopping() {
-            self.state.sessions.stop(id, STOPPING);
-        }
-    }
-
     fn drain(&mut self, reply: oneshot::Sender<()>) {
-        self.state.sessions.ids().into_iter().for_each(|id| self.state.sessions.close(id));
-        self.state.redis.close_all();
+        self.state.clients.close_all();
         self.state.draining = Some(reply);
     }
 
@@ -295,36 +284,6 @@ impl Driver {
             self.state.stats.writes_refused[kind as usize] += 1;
             let what = "this node was suspended or too busy, and the write may be old".to_string();
             return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
-        }
-        self.handle_request(waiter, request);
-    }
-
-    /// `age_ms`: how much longer this request was on its way than the fastest ones of its session.
-    /// It is subtracted from the timeout. Otherwise a late write could replace a newer one of a
-    /// client that has already given up.
-    fn handle_session(&mut self, waiter: Waiter, age_ms: u32, request: Result<Request, Failure>) {
-        let mut request = match request {
-            Ok(request) => request,
-            Err(failure) => return self.answer(waiter, Reply::Failed(failure)),
-        };
-        let free = self.node.in_flight_limit().saturating_sub(self.state.waiting.len());
-        if let Waiter::Session { session, .. } = waiter
-            && !self.state.sessions.is_within_share(session, free)
-        {
-            let what = "this connection has used its share of `limits.in_flight`".to_string();
-            return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
-        }
-        if age_ms > 0 {
-            let timeout_ms = self.node.timeout_ms(&request);
-            if age_ms > timeout_ms / SHED_PART {
-                if let Waiter::Session { session, .. } = waiter {
-                    let allowed_us = u64::from(timeout_ms / SHED_PART) * 1_000;
-                    self.state.sessions.note_late(session, allowed_us, self.now.mono_us);
-                }
-                let what = "requests are queued for too long on this node".to_string();
-                return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
-            }
-            request.timeout_ms = Some(timeout_ms - age_ms);
         }
         self.handle_request(waiter, request);
     }
@@ -423,7 +382,9 @@ impl Driver {
     }
 
     fn flush_peers(&mut self) {
-        for peer in self.peers.flush(&self.node, self.clocks.now()) {
+        let now = self.clocks.now();
+        let held = self.state.stragglers.choose(now.mono_us, |id| self.node.is_waiting(id));
+        for peer in self.peers.flush(&self.node, now, held) {
             self.step(Input::Disconnected { peer });
             // What follows from it leaves at once, in the next round.
             self.state.at_once = true;
@@ -458,12 +419,13 @@ impl Driver {
         if !self.state.saves.is_empty() && self.peers.next_delayed_send().is_some() {
             self.storage.queue(&mut self.state.saves);
         }
-        self.state.sessions.flush();
-        self.flush_redis();
-        let resumed = self.state.sessions.resumed.drain(..);
-        self.state.ready.extend(resumed.map(|id| (Owner::Session(id), true)));
-        if self.state.waiting.is_empty()
+        let State { clients, ready, at_once, redis, .. } = &mut self.state;
+        clients.flush(self.now.mono_us, |place| ready.push((Owner::Client(place), true)));
+        *at_once |= !redis.calls.is_empty();
+        if self.state.draining.is_some()
+            && self.state.waiting.is_empty()
             && self.state.redis.calls.is_empty()
+            && self.state.clients.have_caught_up()
             && let Some(reply) = self.state.draining.take()
         {
             let _ = reply.send(());
@@ -477,6 +439,8 @@ impl Driver {
                 if matches!(message, Message::Found { .. } | Message::Stored { .. }) {
                     self.state.serves_until_us = self.now.mono_us + SERVES_US;
                 }
+                let spare = || self.node.can_do_without(to, &message, self.now);
+                self.state.stragglers.note(to, self.state.waiting.len(), spare);
                 self.peers.send(to, message);
             }
             Effect::Load { ticket, key, expires_us } => {
@@ -683,8 +647,10 @@ impl Driver {
         stats.dropped = self.peers.dropped();
         stats.bytes_by_peer = self.peers.bytes_by_peer();
         stats.sent.bytes = self.peers.sent_bytes;
-        stats.sessions = self.state.sessions.len() as u64;
+        stats.sessions = self.state.clients.count(clients::Kind::Session) as u64;
         stats.redis = self.state.redis.shared.stats.clone();
+        stats.redis.connections = self.state.clients.count(clients::Kind::Redis) as u64;
+        stats.cpu_us = crate::clocks::thread_cpu_us();
         stats.waiting = self.state.waiting.len() as u64;
         stats.hot_keys = self.state.hot_keys.top();
         stats.slow_requests = self.state.slow_log.count;

@@ -27,9 +27,6 @@ use tokio::sync::{mpsc, oneshot};
 const CAPACITY: usize = 1024;
 const READS: usize = 256;
 
-/// A client's connection, for as long as it is open.
-pub type SessionId = usize;
-
 pub enum Inbound {
     /// A client has connected. `frames`: what has been received already.
     Client {
@@ -136,6 +133,8 @@ pub struct Report {
 /// Wakes the driver while it sleeps.
 struct Bell {
     sleeps: AtomicBool,
+    /// The I/O threads have notices.
+    is_nudged: AtomicBool,
     waker: Waker,
 }
 
@@ -167,6 +166,12 @@ impl Sender {
             Err(mpsc::error::TrySendError::Closed(_)) => return Err(Gone),
         }
         Ok(true)
+    }
+
+    /// Wakes the driver without an item, so it never waits for room.
+    pub fn nudge(&self) {
+        self.bell.is_nudged.store(true, SeqCst);
+        self.bell.ring();
     }
 
     /// For threads without a runtime.
@@ -205,12 +210,13 @@ impl Receiver {
     pub fn sleep(&self) -> bool {
         self.bell.sleeps.store(true, Relaxed);
         fence(SeqCst);
-        self.queues.iter().all(mpsc::Receiver::is_empty)
+        self.queues.iter().all(mpsc::Receiver::is_empty) && !self.bell.is_nudged.load(Relaxed)
     }
 
-    /// The driver looks by itself again.
-    pub fn wake(&self) {
+    /// The driver looks by itself again. Returns whether it was nudged.
+    pub fn wake(&self) -> bool {
         self.bell.sleeps.store(false, Relaxed);
+        self.bell.is_nudged.load(Relaxed) && self.bell.is_nudged.swap(false, SeqCst)
     }
 }
 
@@ -218,7 +224,7 @@ impl Receiver {
 pub fn channel() -> io::Result<(Poll, Sender, Receiver)> {
     let (poll, (sender, receiver)) = (Poll::new()?, mpsc::channel(CAPACITY));
     let (sleeps, waker) = (AtomicBool::new(false), Waker::new(poll.registry(), Token(0))?);
-    let bell = Arc::new(Bell { sleeps, waker });
+    let bell = Arc::new(Bell { sleeps, is_nudged: AtomicBool::new(false), waker });
     let (reads, read) = mpsc::channel(READS);
     let sender = Sender { queue: sender, reads, bell: Arc::clone(&bell) };
     Ok((poll, sender, Receiver { queues: [receiver, read], bell }))

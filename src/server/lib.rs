@@ -13,7 +13,8 @@
 //! all that has arrived, steps the node through it, and sends one batch per receiver.
 //! While a batch is being written, the next one grows. So requests share wake-ups and system calls
 //! without a timer that delays them, and no request needs a task, a channel or a lock of its own.
-//! HTTP, gRPC and new connections are served by tokio, on other threads.
+//! HTTP, gRPC and new connections are served by tokio, on other threads. With `io_threads`, further
+//! threads make the system calls for the sockets of `clients`.
 //!
 //! # Invariants
 //!
@@ -48,6 +49,7 @@ mod assembly;
 mod budget;
 mod calls;
 mod checkpoint;
+mod clients;
 mod clocks;
 mod compaction;
 mod connection;
@@ -76,7 +78,6 @@ mod peers;
 mod process;
 mod redis;
 mod security;
-mod sessions;
 mod shared;
 mod slow_log;
 mod socket;

@@ -52,6 +52,8 @@ pub struct DriverStats {
     /// Open client streams.
     pub sessions: u64,
     pub redis: crate::redis::Stats,
+    /// The processor time of its thread.
+    pub cpu_us: u64,
     /// Requests that have no reply yet.
     pub waiting: u64,
     pub slow_requests: u64,
@@ -403,7 +405,10 @@ fn process(registry: &mut Registry, process: &Process) {
         gauges(registry, [("process_resident_bytes", "Resident memory", bytes as f64)]);
     }
     if let Some(bytes) = process.allocated_bytes {
-        gauges(registry, [("process_allocated_bytes", "Memory in use", bytes as f64)]);
+        gauges(
+            registry,
+            [("process_allocated_bytes", "Memory in use, without memtables", bytes as f64)],
+        );
     }
 }
 

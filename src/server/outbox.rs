@@ -44,6 +44,10 @@ impl Outbox {
         self.bytes
     }
 
+    pub fn all_bytes(&self) -> usize {
+        self.bytes + self.urgent.len()
+    }
+
     pub fn frames(&self) -> usize {
         self.batches.len()
     }

@@ -240,8 +240,9 @@ impl Peers {
         }
     }
 
-    /// Sends what is queued. Returns the peers whose connection was lost.
-    pub fn flush(&mut self, node: &Node, now: Now) -> Vec<NodeId> {
+    /// Sends what is queued, but may keep the frames for `held` until the next call. Returns the
+    /// peers whose connection was lost.
+    pub fn flush(&mut self, node: &Node, now: Now, held: Option<NodeId>) -> Vec<NodeId> {
         let mut lost = Vec::new();
         // What was queued before a freeze must not leave with the time after it.
         let before_us = std::mem::replace(&mut self.frozen_us, node.frozen_us());
@@ -272,6 +273,7 @@ impl Peers {
             }
             let since_us = *link.since_us.get_or_insert(now.mono_us);
             let sent = match &mut link.socket {
+                Some((socket, _)) if held == Some(link.id) => socket.hold(&mut link.outbox, stamp),
                 Some((socket, _)) => socket.send(&mut link.outbox, stamp),
                 None if link.outbox.is_empty() => Ok(()),
                 None if now.mono_us.saturating_sub(since_us) <= STALE_US => continue,

@@ -4,6 +4,7 @@
 use super::Security;
 use super::assembly::{self, Data};
 use super::budget::Memory;
+use super::clients::IoThreads;
 use super::clocks::wall_us;
 use super::driver::{Driver, State};
 use super::grpc::{ClientService, bounds};
@@ -379,6 +380,7 @@ impl Running {
         });
         let memory = Memory::new(config.cluster.limits.buffer_mib);
         let memory = Arc::new(memory.expecting(config.cluster.limits.value_bytes));
+        let threads = IoThreads::start(config.extras.cluster.io_threads, clocks, &inbox);
         let mut driver = Driver {
             node,
             clocks,
@@ -390,7 +392,7 @@ impl Running {
             poll,
             shared: Arc::clone(&shared),
             identity: Arc::clone(&identity),
-            state: State::new(effects, Arc::clone(&memory)),
+            state: State::new(effects, Arc::clone(&memory), threads.map_err(ServeError::Threads)?),
         };
         driver.configure(&config);
         let node =

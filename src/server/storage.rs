@@ -15,6 +15,7 @@ mod durations;
 mod loads;
 mod scanner;
 mod watchdog;
+mod window;
 
 pub use durations::Access;
 pub use loads::Range;
@@ -35,7 +36,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::thread::{self, JoinHandle};
+use std::time::Duration;
 use watchdog::Watchdog;
+use window::Window;
 
 /// Threads that wait for reads from the disk.
 const READERS: usize = 4;
@@ -97,6 +100,7 @@ pub struct Storage {
     pub durations: Durations,
     /// Since the last slow one.
     quick_commits: AtomicU32,
+    pub window: Window,
     distrusted_until_us: AtomicU64,
     /// One for each thread.
     watchdogs: [Watchdog; 1 + READERS],
@@ -251,6 +255,7 @@ impl Storage {
             waiting_bytes: AtomicUsize::new(0),
             clocks,
             durations: Durations::default(),
+            window: Window::default(),
             quick_commits: AtomicU32::new(0),
             distrusted_until_us: AtomicU64::new(0),
             watchdogs: Default::default(),
@@ -407,11 +412,17 @@ impl Storage {
     /// The writer's thread.
     fn write(&self, watchdog: &Watchdog, inbox: &Sender) {
         loop {
-            // Let the driver add to the batch first if it is about to.
-            thread::yield_now();
+            match self.window.left_us(self.clocks.true_us()) {
+                us @ 1.. if self.waiting_bytes() < SMALL_BYTES => {
+                    thread::sleep(Duration::from_micros(us))
+                }
+                // Let the driver add to the batch first if it is about to.
+                _ => thread::yield_now(),
+            }
             let Some(saves) = self.saves.take(Saves::take) else { return };
-            let bytes = saves.bytes;
+            let (bytes, begun_us) = (saves.bytes, self.clocks.true_us());
             let saved = watchdog.watch(&self.clocks, || self.commit(saves));
+            self.window.committed(begun_us, self.clocks.true_us());
             self.waiting_bytes.fetch_sub(bytes, Relaxed);
             // The driver is gone only if the node is stopping; then nobody waits for the result.
             let _ = inbox.blocking_send(saved);

@@ -218,7 +218,7 @@ fn driver_with(engine: Arc<dyn Engine>, timing: &str) -> (Driver, inbox::Sender,
         poll,
         shared,
         identity: Arc::new(identity),
-        state: State::new(effects, crate::budget::Memory::new(16).into()),
+        state: State::new(effects, crate::budget::Memory::new(16).into(), Default::default()),
     };
     (driver, sender, storage)
 }

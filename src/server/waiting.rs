@@ -7,7 +7,7 @@
 //! read must not join: a write may have been acknowledged in between. Where a round has
 //! no time to copy a large reply for all, the rest is read again, within the usual timeout.
 
-use super::inbox::SessionId;
+use super::clients::ClientId;
 use bytes::Bytes;
 use quorate_api::trace::Step;
 use quorate_api::{Operation, Reply, Request};
@@ -25,7 +25,7 @@ const STEPS: usize = 64;
 /// Where a reply goes.
 pub enum Waiter {
     /// A client's stream, and the tag under which the client knows the request.
-    Session { session: SessionId, tag: u64 },
+    Session { session: ClientId, tag: u64 },
     /// A Redis command.
     Redis(crate::redis::Ticket),
     /// A single call.
@@ -201,7 +201,7 @@ mod tests {
     use super::*;
 
     fn pending(tag: u64) -> Pending {
-        let waiter = Waiter::Session { session: 1, tag };
+        let waiter = Waiter::Session { session: ClientId::default(), tag };
         Pending { waiter, kind: Kind::Put, key: Bytes::new(), bytes: 10, since_us: 0 }
     }
 

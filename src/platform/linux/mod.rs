@@ -58,6 +58,11 @@ pub fn set_timer_slack(nanoseconds: u64) {
     let _ = rustix::thread::set_current_timer_slack(NonZeroU64::new(nanoseconds));
 }
 
+/// Names the calling thread for `top` and profilers.
+pub fn name_thread(name: &std::ffi::CStr) {
+    let _ = rustix::thread::set_name(name);
+}
+
 /// Sets the nice value of the calling thread and of the threads that it starts.
 pub fn set_thread_nice(nice: i32) -> io::Result<()> {
     Ok(rustix::process::setpriority_process(None, nice)?)

@@ -2,10 +2,11 @@
 
 /// How the paths of settings begin that only real processes take. Of an engine, the simulation
 /// takes when it syncs.
-const NOT_SIMULATED: [&str; 9] = [
+const NOT_SIMULATED: [&str; 10] = [
     "engine.",
     "strategies.compaction",
     "threads",
+    "io_threads",
     "huge_pages",
     "tls",
     "limits.connections",

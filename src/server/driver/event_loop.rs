@@ -11,16 +11,16 @@
 use super::recovery::dismissal;
 use super::{Driver, ROUND};
 use crate::ServeError;
-use crate::inbox::SessionId;
+use crate::clients::{Client, ClientId, Kind, Notice};
+use crate::inbox::Inbound;
 use crate::socket::{READ_BYTES, Socket, Stream};
-use crate::waiting::{Waiter, detach};
-use mio::{Events, Interest, Poll, Token};
-use quorate_api::{Failure, Header, Message};
+use mio::{Events, Poll, Token};
+use quorate_api::{Header, Message};
 use quorate_protocol::Input;
 use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_strategies::NodeId;
-use quorate_wire::frame::{Frame, Kind};
-use quorate_wire::{BATCH_REQUESTS, Malformed, hello};
+use quorate_wire::frame::Frame;
+use quorate_wire::hello;
 use rustix::event::{PollFd, PollFlags, Timespec};
 use rustix::io::Errno;
 use std::io;
@@ -39,8 +39,7 @@ const PEER_US: u64 = 2_000;
 /// Whose socket it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
-    Session(SessionId),
-    Redis(usize),
+    Client(usize),
     /// A peer that sends to us.
     Incoming(usize),
     /// A peer to which we send.
@@ -51,10 +50,9 @@ impl Owner {
     /// The token 0 is that of the inbox.
     fn token(self) -> Token {
         let (kind, place) = match self {
-            Owner::Session(id) => (1, id),
+            Owner::Client(place) => (1, place),
             Owner::Incoming(place) => (2, place),
             Owner::Link(number) => (3, number),
-            Owner::Redis(place) => (4, place),
         };
         Token(place * 8 + kind)
     }
@@ -62,10 +60,9 @@ impl Owner {
     fn of(token: Token) -> Option<Owner> {
         let place = token.0 / 8;
         match token.0 % 8 {
-            1 => Some(Owner::Session(place)),
+            1 => Some(Owner::Client(place)),
             2 => Some(Owner::Incoming(place)),
             3 => Some(Owner::Link(place)),
-            4 => Some(Owner::Redis(place)),
             _ => None,
         }
     }
@@ -88,6 +85,7 @@ impl Driver {
         let (mut events, mut buffer) = (Events::with_capacity(ROUND), vec![0; READ_BYTES]);
         // Otherwise the kernel adds up to 50 µs to each delay of a link.
         quorate_platform::set_timer_slack(1_000);
+        quorate_platform::name_thread(c"driver");
         if let Some(epoch) = self.identity.outdated_by() {
             self.step(Input::Stranger { epoch, is_foreign: false });
             self.node.outdated().inspect(|why| tracing::warn!("not ready: {why}"));
@@ -135,9 +133,7 @@ impl Driver {
         let (mut put_off, mut ready) = (0, std::mem::take(&mut self.state.spare_ready));
         std::mem::swap(&mut ready, &mut self.state.ready);
         for (owner, is_closed) in ready.drain(..) {
-            if matches!(owner, Owner::Session(_) | Owner::Redis(_))
-                && self.now.mono_us > began_us + ROUND_US
-            {
+            if matches!(owner, Owner::Client(_)) && self.now.mono_us > began_us + ROUND_US {
                 self.state.ready.insert(put_off, (owner, is_closed));
                 put_off += 1;
             } else if self.receive(owner, buffer) {
@@ -156,6 +152,9 @@ impl Driver {
         for _ in 0..ROUND {
             let Ok(inbound) = self.inbox.try_recv() else { break };
             self.now = self.clocks.now();
+            if let Inbound::Saved { .. } = inbound {
+                self.storage.window.taken(self.clocks.true_us());
+            }
             self.handle(inbound);
             if self.now.mono_us > *first_us.get_or_insert(self.now.mono_us) + ROUND_US {
                 break;
@@ -167,7 +166,8 @@ impl Driver {
     /// Waits for sockets, for the inbox or for a timer, and notes whose sockets can be read.
     /// Returns whether anything has arrived.
     fn sleep(&mut self, events: &mut Events) -> bool {
-        let timer = self.clocks.true_us_of(self.state.timers.next());
+        let timer = self.state.timers.next().min(self.state.stragglers.due_us());
+        let timer = self.clocks.true_us_of(timer);
         let delayed = self.peers.next_delayed_send().filter(|delayed| *delayed < timer);
         let at_once = std::mem::take(&mut self.state.at_once)
             || !(self.state.ready.is_empty() && self.state.saves.is_empty());
@@ -178,7 +178,7 @@ impl Driver {
             Some(delayed) => wait_exactly(&self.poll, self.clocks.until(delayed)),
         };
         let woken = self.poll.poll(events, Some(limit));
-        self.inbox.wake();
+        let has_notices = self.inbox.wake();
         if let Err(error) = woken
             && error.kind() != io::ErrorKind::Interrupted
         {
@@ -187,28 +187,45 @@ impl Driver {
         let left = self.state.ready.len();
         for event in events.iter() {
             let Some(owner) = Owner::of(event.token()) else { continue };
-            match owner {
-                Owner::Session(id) if event.is_writable() => self.state.sessions.writable(id),
-                Owner::Redis(place) if event.is_writable() => self.state.redis.mark_dirty(place),
-                _ => {}
+            if let (Owner::Client(place), true) = (owner, event.is_writable()) {
+                self.state.clients.changed(place);
             }
             if event.is_readable() || event.is_read_closed() || event.is_error() {
-                match self.state.ready[..left].iter_mut().find(|(other, _)| *other == owner) {
-                    Some((_, is_closed)) => *is_closed |= event.is_read_closed(),
-                    None => self.state.ready.push((owner, event.is_read_closed())),
-                }
+                self.note_readable(left, owner, event.is_read_closed());
+            }
+        }
+        for notice in
+            has_notices.then(|| self.state.clients.threads.take_notices()).into_iter().flatten()
+        {
+            match notice {
+                Notice::Readable(place) => self.note_readable(left, Owner::Client(place), false),
+                Notice::Writable(place) => self.state.clients.changed(place),
             }
         }
         !(is_empty && events.is_empty() && self.state.ready.is_empty())
     }
 
-    /// Watches a new socket.
-    pub(super) fn watch(&mut self, stream: &mut Stream, owner: Owner) {
-        let interest = Interest::READABLE | Interest::WRITABLE;
-        let watched = self.poll.registry().register(stream.source(), owner.token(), interest);
-        if let Err(error) = watched {
-            tracing::warn!("cannot watch a socket: {error}");
+    /// `left`: so many sockets were ready before this wake-up.
+    fn note_readable(&mut self, left: usize, owner: Owner, has_ended: bool) {
+        match self.state.ready[..left].iter_mut().find(|(other, _)| *other == owner) {
+            Some((_, is_closed)) => *is_closed |= has_ended,
+            None => self.state.ready.push((owner, has_ended)),
         }
+    }
+
+    pub(super) fn open_client(&mut self, client: Client) -> ClientId {
+        let id = self.state.clients.open(client);
+        let owner = Owner::Client(id.place);
+        if let Some(stream) = self.state.clients.stream(id) {
+            stream.watch(self.poll.registry(), owner.token());
+        }
+        self.state.ready.push((owner, false));
+        id
+    }
+
+    /// Watches a new socket of a peer.
+    pub(super) fn watch(&mut self, stream: &mut Stream, owner: Owner) {
+        stream.watch(self.poll.registry(), owner.token());
         // Some of it may have been received already.
         self.state.ready.push((owner, false));
     }
@@ -216,13 +233,11 @@ impl Driver {
     /// Takes what one socket has received. Returns whether there may be more.
     fn receive(&mut self, owner: Owner, buffer: &mut [u8]) -> bool {
         match owner {
-            Owner::Session(id) => {
-                let more = self.state.sessions.receive(id, buffer);
-                self.now = self.clocks.now();
-                self.take_requests(id);
-                more
-            }
-            Owner::Redis(place) => self.receive_redis(place, buffer),
+            Owner::Client(place) => match self.state.clients.at(place) {
+                Some((id, Kind::Session)) => self.receive_session(id, buffer),
+                Some((id, Kind::Redis)) => self.receive_redis(id, buffer),
+                None => false,
+            },
             Owner::Incoming(place) => {
                 let mut first_us = None;
                 loop {
@@ -265,40 +280,6 @@ impl Driver {
             }
             false
         })
-    }
-
-    /// Takes the frames that a session has received.
-    pub(super) fn take_requests(&mut self, session: SessionId) {
-        while let Some(frame) = self.state.sessions.next_frame(session) {
-            if frame.kind == Kind::Ping {
-                self.state.sessions.pong(session);
-            } else if let Err(error) = self.take_batch(session, frame) {
-                self.state.sessions.stop(session, &error.to_string());
-            }
-        }
-        self.state.sessions.note_rest(session, self.now.mono_us);
-    }
-
-    fn take_batch(&mut self, session: SessionId, frame: Frame) -> Result<(), Malformed> {
-        let (bytes, (sent_us, mut items)) = (frame.body.len(), frame.open::<u64>()?);
-        let age_ms =
-            (self.state.sessions.age_us(session, sent_us, self.now.mono_us) / 1_000) as u32;
-        let mut count = 0;
-        while items.next_item()? {
-            if count == BATCH_REQUESTS {
-                let what = format!("more than {BATCH_REQUESTS} requests");
-                return Err(Malformed { message: "a batch", what });
-            }
-            let (tag, request) = items.tagged()?;
-            let request = request.map(|it| detach(it, bytes, self.state.waiting.len()));
-            let request = request.map_err(|malformed| Failure::Invalid(malformed.to_string()));
-            let request = request.and_then(|it| self.state.sessions.authorize(session, it));
-            self.state.sessions.expect(session);
-            self.handle_session(Waiter::Session { session, tag }, age_ms, request);
-            count += 1;
-        }
-        self.state.stats.client_batches.record(count);
-        Ok(())
     }
 
     /// Takes the frames that a peer has sent.

@@ -1,11 +1,12 @@
 //! Connects the Redis clients to the node.
 
 use super::Driver;
-use super::event_loop::Owner;
+use crate::clients::{Client, ClientId, Kind};
 use crate::inbox::Inbound;
-use crate::redis::{Connection, Errand, Program};
+use crate::redis::{Connection, Errand, Program, Ticket};
 use crate::waiting::Waiter;
 use quorate_api::atomic::program::Held;
+use quorate_wire::TracedReply;
 use std::sync::Arc;
 
 /// How many requests that depend on each other can finish in one round, if none needs the disk or
@@ -13,21 +14,35 @@ use std::sync::Arc;
 const PASSES: usize = 16;
 
 impl Driver {
-    pub(super) fn open_redis(&mut self, mut connection: Box<Connection>) {
+    pub(super) fn open_redis(&mut self, connection: Box<Connection>) {
         if !self.shared.is_stopping() {
-            self.watch(&mut connection.stream, Owner::Redis(self.state.redis.next_place()));
-            self.state.redis.open(connection);
+            self.open_client(Client::Redis(connection));
+            self.state.redis.shared.stats.accepted += 1;
         }
     }
 
-    /// Returns whether the connection may have more commands.
-    pub(super) fn receive_redis(&mut self, place: usize, buffer: &mut [u8]) -> bool {
-        let has_more = self.state.redis.receive(place, buffer, &self.node, || {
-            self.now = self.clocks.now();
-            self.now
-        });
+    /// Gives a connection its turn. Returns whether it needs another one.
+    pub(super) fn receive_redis(&mut self, id: ClientId, buffer: &mut [u8]) -> bool {
+        let open = self.state.clients.count(Kind::Redis);
+        let Some(connection) = self.state.clients.redis(id) else { return false };
+        let has_more = connection.receive(buffer);
+        self.now = self.clocks.now();
+        let mut turn = self.state.redis.turn(id, open, &self.node, self.now);
+        let has_more = connection.take_commands(&mut turn, has_more);
+        self.state.clients.changed(id.place);
         self.submit_redis();
         has_more
+    }
+
+    pub(super) fn answer_redis(&mut self, ticket: Ticket, reply: TracedReply) {
+        let (id, open) = (ticket.client, self.state.clients.count(Kind::Redis));
+        let Some(connection) = self.state.clients.redis(id) else { return };
+        connection.answer(
+            &mut self.state.redis.turn(id, open, &self.node, self.now),
+            ticket,
+            reply,
+        );
+        self.state.clients.changed(id.place);
     }
 
     fn submit_redis(&mut self) {
@@ -64,11 +79,5 @@ impl Driver {
             self.submit_redis();
             self.carry_out();
         }
-    }
-
-    pub(super) fn flush_redis(&mut self) {
-        let state = &mut self.state;
-        state.redis.flush(self.now.mono_us, |place| state.ready.push((Owner::Redis(place), true)));
-        state.at_once |= !state.redis.calls.is_empty();
     }
 }

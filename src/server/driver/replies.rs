@@ -68,8 +68,8 @@ impl Driver {
         let mut reply = TracedReply::from(reply);
         reply.trace = trace;
         match waiter {
-            Waiter::Session { session, tag } => self.state.sessions.reply(session, tag, reply),
-            Waiter::Redis(ticket) => self.state.redis.answer(ticket, reply, &self.node, self.now),
+            Waiter::Session { session, tag } => self.answer_session(session, tag, reply),
+            Waiter::Redis(ticket) => self.answer_redis(ticket, reply),
             // The caller may have disconnected.
             Waiter::Call(caller) => drop(caller.send(reply)),
             Waiter::Once(caller) => drop(caller.send(reply.reply)),

@@ -29,9 +29,13 @@ impl Reservations {
         Reservations { memory, ..Reservations::default() }
     }
 
+    pub fn are_values_small(&self) -> bool {
+        self.memory.reply_bytes() < LARGE_BYTES
+    }
+
     fn reserve(&mut self, tag: ClientTag, most: usize) -> bool {
         let bytes = COPIES * self.memory.reply_bytes();
-        if bytes < COPIES * LARGE_BYTES {
+        if self.are_values_small() {
             return true;
         } else if self.held_bytes > 0 && self.held_bytes + bytes > most {
             return false;

@@ -24,7 +24,9 @@ impl Driver {
     ) -> Option<Box<Trace>> {
         let lacks_answers = matches!(reply, Reply::Failed(it) if it.lacks_answers());
         let tracing = match pending.waiter {
-            Waiter::Session { session, .. } => self.state.sessions.tracing(session),
+            Waiter::Session { session, .. } => {
+                self.state.clients.session(session).map_or(Tracing::Off, |it| it.tracing)
+            }
             Waiter::Redis(_) | Waiter::Call(_) => Tracing::Failures,
             Waiter::Once(_) => return None,
         };

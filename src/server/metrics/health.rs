@@ -1,6 +1,6 @@
-//! What an operator watches to keep one node healthy: its disk and its credentials.
+//! What an operator watches to keep one node healthy: its driver, disk and credentials.
 
-use super::{Buckets, ConstGauge, Registry, Snapshot, by, counters, gauges};
+use super::{Buckets, ConstCounter, ConstGauge, Registry, Snapshot, by, counters, gauges};
 use crate::storage::Access;
 
 pub(super) fn register(registry: &mut Registry, of: &Snapshot) {
@@ -15,6 +15,8 @@ pub(super) fn register(registry: &mut Registry, of: &Snapshot) {
     );
     let about = "Requests that took `timing.slow_ms` or more, or failed for lack of answers";
     counters(registry, [("slow_requests", about, driver.slow_requests)]);
+    let about = "CPU time of the one thread that runs the protocol; at 1 a second it is the limit";
+    registry.register("driver_cpu_seconds", about, ConstCounter::new(driver.cpu_us as f64 / 1e6));
     let reads = driver.storage_durations[Access::Read as usize].count;
     let about = "Reads on other threads, if the file system refuses non-blocking reads";
     counters(registry, [("disk_blocking_reads", about, reads * u64::from(of.has_blocking_reads))]);

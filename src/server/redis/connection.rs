@@ -12,6 +12,7 @@ use super::reply::Value;
 use super::session::Session;
 use super::shared::Shared;
 use crate::budget::{Room, SMALL_BYTES};
+use crate::clients::ClientId;
 use crate::socket::Stream;
 use bytes::Bytes;
 use quorate_api::atomic::{Report, Status};
@@ -37,9 +38,7 @@ const LINGER_US: u64 = 5_000_000;
 
 /// Travels with a request to the node, and says how its command continues.
 pub struct Ticket {
-    pub(super) place: usize,
-    /// Tells the connection from a later one in its place.
-    pub(super) id: u64,
+    pub client: ClientId,
     number: u64,
     part: u32,
     is_write: bool,
@@ -50,10 +49,10 @@ pub struct Ticket {
 pub type Call = (Ticket, u64, Errand);
 
 /// What a connection borrows for its turn.
-pub(super) struct Turn<'a> {
+pub struct Turn<'a> {
     pub node: &'a Node,
     pub now: Now,
-    pub place: usize,
+    pub client: ClientId,
     pub shared: &'a mut Shared,
     pub calls: &'a mut VecDeque<Call>,
 }
@@ -102,13 +101,28 @@ impl Connection {
         }
     }
 
-    pub(super) fn bytes(&self) -> usize {
-        let held = self.job_bytes + self.session.transaction.bytes();
+    pub fn bytes(&self) -> usize {
+        let held = self.job_bytes + self.session.transaction.bytes() + self.stream.bytes();
         self.input.capacity() + self.output.capacity() + self.pipeline.bytes() + held
     }
 
-    pub(super) fn weight(&self) -> usize {
-        self.weight
+    /// None: it has not settled, so its slot can be taken without the driver.
+    pub fn weight(&self) -> Option<usize> {
+        self.session.is_settled().then_some(self.weight)
+    }
+
+    /// The serial number of its slot.
+    pub fn slot(&self) -> u64 {
+        self.session.id
+    }
+
+    pub fn is_closing(&self) -> bool {
+        self.session.is_closing
+    }
+
+    /// Takes no more commands, and ends after its last reply.
+    pub fn close(&mut self) {
+        self.session.is_closing = true;
     }
 
     fn has_room(&self) -> bool {
@@ -123,7 +137,7 @@ impl Connection {
     }
 
     /// Receives at most once. Returns whether the socket may have more.
-    pub(super) fn receive(&mut self, buffer: &mut [u8]) -> bool {
+    pub fn receive(&mut self, buffer: &mut [u8]) -> bool {
         let is_closing = self.session.is_closing;
         if !self.needs_input && !is_closing {
             return true;
@@ -140,8 +154,9 @@ impl Connection {
     }
 
     /// Starts the commands that were received. Returns whether it needs another turn.
-    pub(super) fn take_commands(&mut self, turn: &mut Turn, socket_has_more: bool) -> bool {
-        let received_us = *self.received_us.get_or_insert(turn.now.mono_us);
+    pub fn take_commands(&mut self, turn: &mut Turn, socket_has_more: bool) -> bool {
+        let read_us = self.stream.received_us().unwrap_or(turn.now.mono_us);
+        let received_us = *self.received_us.get_or_insert(read_us);
         for _ in 0..TURN {
             self.needs_input |= self.input.contents().is_empty();
             if self.needs_input || self.session.is_closing {
@@ -178,13 +193,13 @@ impl Connection {
     }
 
     /// The memory that [`Self::abandon_request`] may free.
-    pub(super) fn incomplete_bytes(&self) -> usize {
+    pub fn incomplete_bytes(&self) -> usize {
         let is_large = self.needs_input && self.input.contents().len() > SMALL_BYTES;
         if is_large && self.session.is_settled() { self.input.capacity() } else { 0 }
     }
 
     /// Drops the request that is being received, which gets an error once it has ended.
-    pub(super) fn abandon_request(&mut self) -> bool {
+    pub fn abandon_request(&mut self) -> bool {
         let mut rest = self.input.contents();
         if !self.parser.abandon(&mut rest) {
             return false;
@@ -280,15 +295,14 @@ impl Connection {
         number: u64,
         step: impl FnOnce(&mut Job, &mut Context) -> (usize, Next),
     ) {
-        let (id, session) = (self.session.id, &mut self.session);
+        let session = &mut self.session;
         let mut cx = Context { node: turn.node, now: turn.now, shared: turn.shared, session };
         let job = self.pipeline.item(number);
         self.job_bytes -= job.bytes();
         let (next, begun_us) = (step(job, &mut cx), job.begun_us);
         job.advance(&mut cx, next, |part, errand, then| {
             let is_write = matches!(&errand, Errand::Request(it) if !it.operation.is_read());
-            let ticket =
-                Ticket { place: turn.place, id, number, part: part as u32, is_write, then };
+            let ticket = Ticket { client: turn.client, number, part: part as u32, is_write, then };
             turn.calls.push_back((ticket, begun_us, errand));
         });
         self.distribute(number);
@@ -301,7 +315,7 @@ impl Connection {
     }
 
     /// Continues a command with the node's reply.
-    pub(super) fn answer(&mut self, turn: &mut Turn, ticket: Ticket, reply: TracedReply) {
+    pub fn answer(&mut self, turn: &mut Turn, ticket: Ticket, reply: TracedReply) {
         let (silence, reply) = (reply.silence(), reply.reply);
         let held = self.job_bytes + self.output.contents().len();
         let share = self.session.handle.open.memory.share_bytes();
@@ -333,7 +347,7 @@ impl Connection {
     }
 
     /// Sends what the socket takes. Returns whether the connection stays open.
-    pub(super) fn send(&mut self, now_us: u64) -> bool {
+    pub fn send(&mut self, now_us: u64) -> bool {
         while !self.output.contents().is_empty() || self.stream.has_unsent() {
             match self.stream.write(self.output.contents()) {
                 Ok(count) => self.output.consume(count),
@@ -341,7 +355,7 @@ impl Connection {
                 Err(error) => return error.kind() == io::ErrorKind::WouldBlock,
             }
         }
-        if !self.session.is_closing || !self.pipeline.is_empty() {
+        if !self.session.is_closing || !self.pipeline.is_empty() || !self.stream.is_flushed() {
             return true;
         }
         let until_us = *self.lingers_until_us.get_or_insert_with(|| {
@@ -352,7 +366,7 @@ impl Connection {
     }
 
     /// Whether a pause has just ended.
-    pub(super) fn resumes(&mut self) -> bool {
+    pub fn resumes(&mut self) -> bool {
         self.is_paused && self.has_room() && std::mem::take(&mut self.is_paused)
     }
 }

@@ -23,7 +23,6 @@ mod arguments;
 mod buffer;
 mod cell;
 mod census;
-mod clients;
 mod collection;
 mod commands;
 mod connection;
@@ -40,6 +39,7 @@ mod port;
 mod program;
 mod reply;
 mod scripts;
+mod service;
 mod session;
 mod shared;
 mod slow_log;
@@ -50,11 +50,12 @@ mod tests;
 mod time_limit;
 mod workers;
 
-pub use clients::{Clients, Stats};
 pub use connection::{Connection, Ticket};
 pub use job::Errand;
 pub use port::listen;
 pub use program::Program;
+pub use service::Service;
+pub use shared::Stats;
 
 #[cfg(test)]
 pub fn command_names() -> impl Iterator<Item = &'static str> {

@@ -1,7 +1,7 @@
 //! What the Redis connections of a node have in common.
 
 use super::census::Census;
-use super::clients::Stats;
+use super::error::PREFIXES;
 use super::scripts::Cache;
 use super::slow_log::SlowLog;
 
@@ -11,4 +11,18 @@ pub struct Shared {
     pub(super) scripts: Cache,
     pub(super) slow_log: SlowLog,
     pub(super) census: Census,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Stats {
+    pub connections: u64,
+    pub commands: u64,
+    pub accepted: u64,
+    pub(super) errors: [u64; PREFIXES.len()],
+}
+
+impl Stats {
+    pub fn errors_by_prefix(&self) -> impl Iterator<Item = (&'static str, u64)> {
+        PREFIXES.into_iter().zip(self.errors)
+    }
 }
