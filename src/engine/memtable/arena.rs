@@ -3,16 +3,26 @@
 //! It comes from the operating system, and goes back there. An allocator would keep the pages of a
 //! flushed memtable for seconds, beside all that a flush and a compaction need.
 
-use memmap2::MmapMut;
+use memmap2::{MmapMut, MmapOptions};
 use std::alloc::{Layout, handle_alloc_error};
 
-/// It is longer than any entry. Only the pages that were written take memory.
+/// The largest chunk. It is longer than any entry.
 pub const CHUNK_BYTES: usize = 1 << 20;
+const PAGE_BYTES: usize = 4 << 10;
+/// A new chunk is one such part of the arena, so little of the memory is unused.
+const CHUNK_PART: usize = 16;
+/// It has room for so many entries like its first, since its end is left unused.
+const ENTRIES: usize = 8;
 
-/// Zeros. Like any other allocation, it ends the process if there is no memory.
+/// Zeros. All pages are taken at once, which costs less than a fault for each. Like any other
+/// allocation, it ends the process if there is no memory.
 pub fn map(bytes: usize) -> MmapMut {
     let layout = || Layout::array::<u8>(bytes).unwrap_or(Layout::new::<u8>());
-    MmapMut::map_anon(bytes).unwrap_or_else(|_| handle_alloc_error(layout()))
+    MmapOptions::new()
+        .len(bytes)
+        .populate()
+        .map_anon()
+        .unwrap_or_else(|_| handle_alloc_error(layout()))
 }
 
 /// An address in an arena.
@@ -37,14 +47,17 @@ pub struct Arena {
     chunks: Vec<MmapMut>,
     /// Of the last chunk.
     used_bytes: usize,
+    mapped_bytes: usize,
 }
 
 impl Arena {
     /// Allocates `bytes` bytes, filled with zeros.
     pub fn reserve(&mut self, bytes: usize) -> At {
         if self.chunks.last().is_none_or(|chunk| chunk.len() - self.used_bytes < bytes) {
-            self.chunks.push(map(CHUNK_BYTES));
-            self.used_bytes = 0;
+            let wanted = (self.mapped_bytes / CHUNK_PART).max(ENTRIES * bytes);
+            let length = wanted.next_multiple_of(PAGE_BYTES).min(CHUNK_BYTES);
+            self.chunks.push(map(length));
+            (self.used_bytes, self.mapped_bytes) = (0, self.mapped_bytes + length);
         }
         let at = At { chunk: self.chunks.len() as u32 - 1, offset: self.used_bytes as u32 };
         self.used_bytes += bytes;
