@@ -75,6 +75,7 @@ def main() -> None:
     parser.add_argument("--in-flight", type=int, default=1024)
     parser.add_argument("--runs", type=int, default=5)
     args = parser.parse_args()
+    print("| Keys | Export, s | Pipelined gets, s | Peak memory of `export`, MiB |\n|--:|--:|--:|--:|")
     for keys in args.keys:
         with tempfile.TemporaryDirectory() as work:
             gets_s = keys / gets_per_s(args.binary, Path(work), keys, args.in_flight)
@@ -82,8 +83,8 @@ def main() -> None:
                 export(args.binary, address, keys)
                 seconds, mib = zip(*(export(args.binary, address, keys) for _ in range(args.runs)))
         median = statistics.median(seconds)
-        print(f"{keys:>9,} keys: export {median:.2f} s ({min(seconds):.2f} to {max(seconds):.2f}), "
-              f"{max(mib):.1f} MiB; gets {gets_s:.2f} s, {gets_s / median:.1f} times as long")
+        spread = f"{min(seconds):.2f}–{max(seconds):.2f}"
+        print(f"| {keys:,} | {median:.2f} ({spread}) | {gets_s:.2f} | {max(mib):.0f} |")
 
 
 if __name__ == "__main__":

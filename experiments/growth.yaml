@@ -7,7 +7,7 @@
 # Expected: CPU time per operation grows by less than half from 1,000,000 to 10,000,000 records, and
 # memory stays within its setting. If the tables leave the page cache, the cost doubles or more.
 #
-# Duration: up to 70 minutes, most of it for loading. docs/performance.md shows a shorter way.
+# Duration: up to 70 minutes, most of it for loading. benches/alternate.py loads each size once.
 name: growth
 question: How do throughput, CPU time and memory change as the data outgrows a node's memory?
 answer: {cheapest: cpu_us_per_op, where: "failed < 0.1%"}
