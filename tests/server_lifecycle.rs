@@ -321,6 +321,10 @@ fn idle_clients_stop_neither_a_growing_engine_nor_the_operator() {
     let mut cluster = Cluster::start(1, "{replication: {n: 1}, engine: {lsm: {memtable_mib: 1}}}");
     let (pid, limit) = (cluster.child(1).id(), Rlimit { current: Some(200), maximum: Some(200) });
     prlimit(Pid::from_raw(pid as i32), Resource::Nofile, limit).unwrap();
+    // Each has a poll and a waker.
+    let io_threads = std::fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
+    let names = io_threads.flat_map(|it| std::fs::read_to_string(it.path().join("comm")));
+    let of_threads = 2 * names.filter(|it| it.starts_with("io-")).count();
     let idle = |port, said: &[u8]| {
         let mut stream = std::net::TcpStream::connect(port).unwrap();
         stream.write_all(said).and_then(|()| stream.read_exact(&mut [0])).map(|()| stream)
@@ -336,7 +340,7 @@ fn idle_clients_stop_neither_a_growing_engine_nor_the_operator() {
     }
     common::until("connections have given way", || {
         let _ = common::http::try_request(cluster.http(1), "PUT", "/v1/kv/k", &[], &[7; 200_000]);
-        std::fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count() < 50
+        std::fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count() < 50 + of_threads
     });
 }
 

@@ -3,6 +3,9 @@
 /// An idle connection keeps a buffer up to this size.
 const KEPT_BYTES: usize = 4 << 10;
 
+/// A larger buffer grows by quarters. All of it counts against the memory budget.
+const DOUBLED_BYTES: usize = 1 << 20;
+
 #[derive(Default)]
 pub struct Buffer {
     bytes: Vec<u8>,
@@ -21,6 +24,16 @@ impl Buffer {
     /// For appending.
     pub fn end(&mut self) -> &mut Vec<u8> {
         &mut self.bytes
+    }
+
+    /// Makes room for so many more bytes, first with what was consumed.
+    pub fn reserve(&mut self, bytes: usize) {
+        let needed = self.bytes.len() + bytes;
+        if needed <= self.capacity().max(DOUBLED_BYTES) {
+            return self.bytes.reserve(bytes);
+        }
+        self.bytes.drain(..std::mem::take(&mut self.consumed));
+        self.bytes.reserve_exact(bytes.max(self.bytes.len() / 4));
     }
 
     pub fn consume(&mut self, count: usize) {

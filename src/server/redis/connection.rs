@@ -246,7 +246,7 @@ impl Connection {
                     turn.shared.stats.errors[error.prefix as usize] += 1;
                 }
                 // A large reply would otherwise grow the buffer to twice its size.
-                self.output.end().reserve(reply.bytes());
+                self.output.reserve(reply.bytes());
                 reply.encode(self.session.protocol, self.output.end());
             }
             let Some(number) = self.pipeline.next_ready() else { return };

@@ -292,3 +292,17 @@ fn collections_keep_their_stored_encoding() {
         assert!(Collection::decode(Type::Hash, damaged.into()).is_err(), "{damaged}");
     }
 }
+
+#[test]
+fn a_buffer_that_is_read_slowly_stays_near_the_size_of_its_contents() {
+    let (mut buffer, mib) = (Buffer::default(), 1 << 20);
+    for number in 0..40 {
+        buffer.reserve(mib);
+        buffer.end().extend_from_slice(&vec![number; mib]);
+        if let Some(oldest) = number.checked_sub(7) {
+            assert_eq!(buffer.contents()[mib - 1], oldest);
+            buffer.consume(mib);
+        }
+        assert!(buffer.capacity() <= 10 * mib);
+    }
+}
