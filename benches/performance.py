@@ -143,7 +143,7 @@ def stores(runs: Runs) -> Tables:
     axes = "--x rate --y all.p99 --by run --where outstanding>=4 --x-scale log --y-scale log --width-cm 17 --height-cm 10 --no-title --all-trials"
     plot = [runs.binary, "plot", *map(runs.folder, CURVES), *axes.split(), "--y-label", "p99 of reads and writes (ms)", *renames]
     subprocess.run([*plot, "--out", SHOWCASE / "latency.png"], check=True, stdout=subprocess.DEVNULL)
-    headline = [[label, number(median(it, "rate")), *medians(it, "all.p99")] for label, it in at_64.items()]
+    headline = [[label, number(median(it, "rate")), *medians(it, "read.p99", "write.p99")] for label, it in at_64.items()]
     linearizable = {**CLUSTER, "replication": {"n": 3, "linearizable": ["user"]}}
     at_64 |= {
         "quorate, Redis protocol on 64 connections": runs.experiment("connections", target=UNPIPELINED),
@@ -154,7 +154,7 @@ def stores(runs: Runs) -> Tables:
     head = ["64 in flight", "Operations/s", "Read p50, ms", "Read p99", "Write p50", "Write p99", "CPU, µs"]
     return {
         "stores": table(head, ([label, rate(it), *medians(it, *columns)] for label, it in at_64.items())),
-        "headline": table(["64 in flight", "Operations/s", "p99, ms"], headline),
+        "headline": table(["64 in flight", "Operations/s", "Read p99, ms", "Write p99, ms"], headline),
     }
 
 
@@ -171,12 +171,14 @@ def machine(runs: Runs) -> Tables:
 def scorecard(runs: Runs) -> Tables:
     rows = runs.trials("reference", "reference", "--only", "cluster=defaults", "--set", "repeats=3", "--set", "retry_disturbed=0")
     read_p50, write_p50, read_p99, write_p99 = (median(rows, it) for it in ["read.p50", "write.p50", "read.p99", "write.p99"])
-    peak = median(runs.experiment("peak", load={"mode": "closed", "outstanding": 1024}), "rate")
+    mix = {**SMALL, "proportions": {"read": 2 / 3, "update": 1 / 3}}
+    peak = runs.experiment("peak", workload=mix, load={"mode": "closed", "outstanding": 1024})
+    reads, writes = median(peak, "read.rate"), median(peak, "write.rate")
     lines = [
         ("Read p50 below 1 ms", f"{number(read_p50, 2)} ms", read_p50 < 1),
-        ("Write p50 below 5 ms", f"{number(write_p50, 2)} ms, including a read", write_p50 < 5),
+        ("Write p50 below 5 ms", f"{number(write_p50, 2)} ms", write_p50 < 5),
         ("p99 below 10 ms", f"{number(read_p99, 2)} ms for reads, {number(write_p99, 2)} ms for writes", max(read_p99, write_p99) < 10),
-        ("100,000 reads and 50,000 writes a second", f"{number(peak / 2)} of each, with 1,024 in flight", peak / 2 >= 100_000),
+        ("100,000 reads and 50,000 writes a second", f"{number(reads)} and {number(writes)}", reads >= 100_000 and writes >= 50_000),
     ]
     shown = ([target, result, "Yes" if is_met else "**No**"] for target, result, is_met in lines)
     return {"scorecard": table(["Target", "Measured", "Met"], shown, 3)}
@@ -195,8 +197,8 @@ def sizes(runs: Runs) -> Tables:
         )
         a, c = (where(rows, workload=it) for it in ["ycsb_a", "ycsb_c"])
         cells = [[rate(it), *medians(it, "cpu_us_per_op")] for it in [a, c]]
-        lines.append([f"{records:,} of {value_bytes:,} B", *cells[0], *cells[1], number(median(rows, "memory_mib") / 3)])
-    return {"sizes": table(["Records", "A, op/s", "CPU, µs", "C, op/s", "CPU, µs", "MiB per node"], lines)}
+        lines.append([f"{records:,} of {value_bytes:,} B", *cells[0], *cells[1], number(median(a, "memory_mib") / 3)])
+    return {"sizes": table(["Records", "A, op/s", "CPU, µs", "C, op/s", "CPU, µs", "MiB per node under A"], lines)}
 
 
 def io_threads(runs: Runs) -> Tables:
