@@ -9,6 +9,12 @@
 //! A TTL counts from the fastest wall clock that the coordinator knows, but it ends by a
 //! coordinator's own wall clock. So a known skew makes a lease longer rather than shorter, and a
 //! clock that jumps ahead affects only the rounds of its own node.
+//!
+//! # The version of a delete
+//!
+//! A client may keep it for longer than the owners keep the tombstone. A key without a record may
+//! have had any history, so the version itself says that it is a delete's: it then holds, as the
+//! empty version does. That of a value never does, because its holder has lost the key.
 
 mod atomic;
 mod command;
@@ -25,11 +31,14 @@ use quorate_api::Failure;
 use quorate_api::atomic::program::Held;
 use quorate_strategies::conflict::{Answer, Payload, Record, Shown, Sibling, Version};
 
+/// Ends the version of a tombstone, in place of half of the random actor id.
+const DELETED: &[u8] = b"\xde\x1e\x7e\xd0";
+
 pub struct Register {
     /// The latest record that the owners have sent.
     base: Record,
     value: Option<Payload>,
-    /// Of the value or the tombstone. Empty: the key was never written.
+    /// Of the value or the tombstone. Empty: the key was never written, or its tombstone is gone.
     version: Bytes,
     /// Names this round in the record's list of versions.
     pub round: Bytes,
@@ -72,9 +81,24 @@ impl Register {
 
     fn write(&mut self, ctx: &mut StepContext, value: Option<Payload>) {
         self.version = if self.is_changed() { new_version(ctx) } else { self.round.clone() };
+        if value.is_none() && !self.version.is_empty() {
+            self.version =
+                [&self.version[..VERSION_BYTES - DELETED.len()], DELETED].concat().into();
+        }
         self.writes += 1;
         self.written_bytes += value.as_ref().map_or(0, |it| it.value.len());
         self.value = value;
+    }
+
+    /// Whether a write may go ahead that requires this version. Empty: the key must have no value.
+    fn has_version(&self, expected: &[u8]) -> bool {
+        if expected.is_empty() {
+            self.value.is_none()
+        } else if self.version.is_empty() {
+            expected.len() == VERSION_BYTES && expected.ends_with(DELETED)
+        } else {
+            expected == self.version
+        }
     }
 
     fn expire(&mut self, ctx: &mut StepContext) -> Result<(), Failure> {

@@ -137,7 +137,7 @@ impl Checker {
             skewed: false,
             frozen: BTreeSet::new(),
             keys: BTreeMap::new(),
-            linearizable: Histories::default(),
+            linearizable: Histories::new(config.cluster.timing.grace_ms()),
             deadlines: Deadlines::default(),
             data_loss: DataLoss::new(Durability::of(&config.cluster.engine)),
             synced_loss: DataLoss::new(Durability::of(&config.cluster.engine).on_request()),

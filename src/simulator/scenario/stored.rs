@@ -100,7 +100,9 @@ fn issued(world: &World, stamp: Stamp) -> String {
     // A node takes another actor after it has lost a record, or its clock was wrong.
     let is_actor = |id: &NodeId| {
         let first = world.boot_of(*id).map(|boot| boot.actor);
-        successors(first, |actor| Some(next_actor(*actor))).take(9).any(|it| it == stamp.actor)
+        // The version of a linearizable tombstone has only the upper half.
+        let is_same = |actor: u64| actor >> 32 == stamp.actor >> 32;
+        successors(first, |actor| Some(next_actor(*actor))).take(9).any(is_same)
     };
     let actor = world.ids().find(is_actor);
     let actor = actor.map_or("an earlier actor".to_string(), |id| id.to_string());

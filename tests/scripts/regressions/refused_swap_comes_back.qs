@@ -40,7 +40,7 @@ lock/a belongs to n4, n5, n2
     10.400 ms  n1 get lock/a: nothing (quorum, 2 of 3) after 0.400 ms
     11.500 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 1.100 ms
     12.100 ms  n1 delete lock/a: unknown after 0.600 ms: the connection to the coordinator is down
-n4 holds lock/a: a tombstone (n1 at 12.050 ms); record d295
+n4 holds lock/a: a tombstone (n1 at 12.050 ms); record bbcc
 n5 holds lock/a: ann (n1 at 10.950 ms); record a0af
 n2 holds lock/a: ann (n1 at 10.950 ms); record 9cd3
    236.700 ms  n3 put lock/a eve: not done after 224.100 ms: the key has another version than the one that was given

@@ -147,11 +147,7 @@ impl Command {
         ctx: &mut StepContext,
         register: &mut Register,
     ) -> Result<Option<Reply>, Failure> {
-        let holds = |expected: &Bytes| match expected.is_empty() {
-            true => register.value.is_none(),
-            false => *expected == register.version,
-        };
-        if self.is_write() && !self.expected.as_ref().is_none_or(holds) {
+        if self.is_write() && self.expected.as_ref().is_some_and(|it| !register.has_version(it)) {
             return Err(Failure::OtherVersion { context: register.version.clone() });
         }
         match &self.action {

@@ -51,6 +51,8 @@ struct Call {
     lead_ms: u64,
     /// The value of the version in its context, if that is known.
     seen: Option<Bytes>,
+    /// From then on, the tombstone of a later delete than that of its context may be gone.
+    forgotten_us: u64,
 }
 
 #[derive(Debug, PartialEq)]
@@ -90,14 +92,26 @@ impl Visited {
 pub struct Calls {
     calls: BTreeMap<ClientTag, Call>,
     values: BTreeMap<Bytes, Bytes>,
+    /// For each version that may be a tombstone's: the earliest time at which the key had it.
+    deletes: BTreeMap<Bytes, u64>,
+    /// A tombstone stays at least so long.
+    grace_us: u64,
 }
 
 impl Calls {
+    pub fn new(grace_us: u64) -> Calls {
+        Calls { grace_us, ..Calls::default() }
+    }
+
     pub fn sent(&mut self, sent: &SentRequest) {
         let seen = sent.context.as_ref().and_then(|it| self.values.get(it).cloned());
         let (ended_us, clock) = (u64::MAX, (0, u64::MAX));
-        let call = Call { sent: sent.clone(), reply: None, ended_us, clock, lead_ms: 0, seen };
-        self.calls.insert(sent.tag, call);
+        let deleted_us = sent.context.as_ref().and_then(|it| self.deletes.get(it));
+        let forgotten_us =
+            deleted_us.filter(|_| seen.is_none()).map_or(u64::MAX, |us| us + self.grace_us);
+        let sent = sent.clone();
+        let call = Call { sent, reply: None, ended_us, clock, lead_ms: 0, seen, forgotten_us };
+        self.calls.insert(call.sent.tag, call);
     }
 
     pub fn replied(&mut self, tag: ClientTag, now_us: u64, skew: Skew, reply: &Reply) {
@@ -106,7 +120,10 @@ impl Calls {
         call.clock = (earliest_us / 1_000, (WALL_START_US + now_us + skew.ahead_us) / 1_000);
         call.lead_ms = (skew.behind_us + skew.ahead_us).div_ceil(1_000);
         match (reply, &call.sent.request.operation) {
-            (Reply::Failed(Failure::OtherVersion { .. }), _) => {}
+            (Reply::Failed(Failure::OtherVersion { context }), _)
+            | (Reply::Written { context, .. }, Operation::Delete) => {
+                self.deletes.entry(context.clone()).or_insert(call.sent.at_us);
+            }
             (Reply::Failed(failure), _) => {
                 if failure.outcome() == Outcome::NotDone {
                     self.calls.remove(&tag);

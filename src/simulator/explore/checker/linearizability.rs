@@ -23,9 +23,9 @@ const CHECK: &str = "histories of linearizable keys";
 const UNDECIDED: &str = "too many orders to search";
 
 /// The operations of each linearizable key.
-#[derive(Default)]
 pub struct Histories {
     keys: BTreeMap<Bytes, KeyHistory>,
+    grace_us: u64,
     pub skew: Skew,
 }
 
@@ -91,6 +91,12 @@ fn checker_value(value: &Bytes) -> Value {
 }
 
 impl Histories {
+    /// `grace_ms` is that of tombstones.
+    pub fn new(grace_ms: u32) -> Histories {
+        let grace_us = u64::from(grace_ms) * 1_000;
+        Histories { keys: BTreeMap::new(), grace_us, skew: Skew::default() }
+    }
+
     pub fn keys(&self) -> impl Iterator<Item = &Bytes> {
         self.keys.keys()
     }
@@ -107,7 +113,8 @@ impl Histories {
     }
 
     pub fn sent(&mut self, sent: &SentRequest) {
-        let history = self.keys.entry(sent.request.key.clone()).or_default();
+        let new = || KeyHistory { calls: Calls::new(self.grace_us), ..KeyHistory::default() };
+        let history = self.keys.entry(sent.request.key.clone()).or_insert_with(new);
         if let api::Operation::Put { value, .. } = &sent.request.operation {
             history.texts.insert(checker_value(value), String::from_utf8_lossy(value).into_owned());
         }

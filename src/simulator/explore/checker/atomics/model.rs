@@ -82,7 +82,10 @@ impl Call {
         let (may_match, may_differ) = match (&self.sent.context, &state.version) {
             (None, _) => (true, false),
             (Some(it), _) if it.is_empty() => (state.value.is_none(), state.value.is_some()),
-            (Some(it), Some(version)) => (it == version, it != version),
+            (Some(it), Some(version)) => {
+                let may_be_forgotten = state.value.is_none() && self.ended_us > self.forgotten_us;
+                (it == version || may_be_forgotten, it != version)
+            }
             (Some(_), None) => (self.seen.is_none() || self.seen.as_ref() == state.bytes(), true),
         };
         if let Some(Reply::Failed(_)) = self.reply {

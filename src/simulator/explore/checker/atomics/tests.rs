@@ -65,3 +65,27 @@ fn an_undone_expiry_is_found_under_any_skew() {
         assert_eq!(is_right(60_000, &steps), is_free);
     }
 }
+
+#[test]
+fn an_outdated_version_holds_only_if_it_is_a_deletes_and_the_last_tombstone_may_be_gone() {
+    let put =
+        || Operation::Put { value: "v".into(), content_type: Bytes::new(), flags: 0, ttl_ms: None };
+    let is_right = |version: &'static str, last_ms: u64, is_done: bool| {
+        let mut calls = Calls::new(100_000);
+        let steps = [Operation::Delete, put(), Operation::Delete, put()];
+        for (tag, (operation, ms)) in (1..).zip(steps.into_iter().zip([0, 1, 2, last_ms])) {
+            let request = ClientRequest::new(NodeId(1), "k", operation);
+            let context = (tag == 4).then(|| version.into());
+            calls.sent(&SentRequest { tag, request, context, at_us: ms * 1_000 });
+            let reply = match tag < 4 || is_done {
+                true => Reply::Written { context: tag.to_string().into(), stand_ins: 0 },
+                false => Reply::Failed(Failure::OtherVersion { context: Bytes::new() }),
+            };
+            calls.replied(tag, ms * 1_000 + 500, Skew::default(), &reply);
+        }
+        calls.judge(None) == Verdict::Linearizable
+    };
+    let done_at = |ms| ["1", "2", "3"].map(|version| is_right(version, ms, true));
+    assert_eq!([done_at(50), done_at(500)], [[false, false, true], [true, false, true]]);
+    assert!(is_right("1", 500, false) && !is_right("3", 500, false));
+}
