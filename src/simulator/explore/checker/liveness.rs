@@ -4,6 +4,7 @@
 use super::{Checker, Invariant, Violation};
 use crate::world::World;
 use quorate_protocol::Node;
+use quorate_protocol::topology::SYSTEM_PREFIX;
 use quorate_strategies::NodeId;
 
 /// The first thing that a member has not finished.
@@ -46,9 +47,24 @@ impl Checker {
             || world.ids().any(|id| self.may_be_a_new_cluster(world, id))
         {
             Some("most founders have lost their disks, and have missed a change")
+        } else if self.has_lost_a_join(world) {
+            Some("a join was known only to members that have lost their disks")
         } else {
             self.has_oversized_key.then_some("the copies of a key are too large to be merged")
         }
+    }
+
+    /// Most of the committee have lost their disks, and only joining nodes know the latest epoch.
+    /// The members cannot take it from those: they may have decided another one meanwhile.
+    fn has_lost_a_join(&self, world: &World) -> bool {
+        let witness = world.ids().find(|id| world.is_in_latest_epoch(*id));
+        let Some(state) = witness.and_then(|id| world.node(id)).map(Node::cluster_state) else {
+            return false;
+        };
+        let is_behind = |id| world.node(id).is_some_and(|it| it.epoch() < state.epoch);
+        let committee = world.owners(SYSTEM_PREFIX);
+        state.members.iter().all(|it| is_behind(it.id))
+            && 2 * self.data_loss.of(committee, 0).emptied > committee.len()
     }
 
     pub(super) fn awaits_progress(&self, world: &World) -> bool {
