@@ -5,6 +5,7 @@ mod agreement;
 mod centers;
 mod founding;
 mod kills;
+mod racks;
 mod recovery;
 
 use crate::common;

@@ -39,6 +39,9 @@ pub const REPLICATION: &str = "replication";
 /// several pages in flight.
 pub const MAINTENANCE: &str = "maintenance";
 
+/// Changes of the racks of running members.
+pub const RACKS: &str = "racks";
+
 /// The features of this release. A name is never removed.
 pub const FEATURES: &[&str] = &[
     ATOMICS,
@@ -48,6 +51,7 @@ pub const FEATURES: &[&str] = &[
     KEYSPACES,
     MAINTENANCE,
     PARTIAL_SCANS,
+    RACKS,
     RECOVERY,
     REDIS,
     REPLICATION,
@@ -134,6 +138,9 @@ pub struct NodeInfo {
     /// Why load balancers are told to avoid it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub why_not_serving: Option<String>,
+    /// The members whose rack or data centre changes in its epoch, as they will be.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub relocated: Vec<quorate_strategies::Member>,
 }
 
 impl NodeInfo {
@@ -151,6 +158,7 @@ impl NodeInfo {
             admin_prefixes: None,
             slow_requests: Vec::new(),
             why_not_serving: None,
+            relocated: Vec::new(),
         }
     }
 }

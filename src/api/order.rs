@@ -1,11 +1,12 @@
 //! The open set of changes that an operator can ask of a cluster.
 
+use crate::cluster::RACKS;
 use crate::factor::Factor;
 use crate::keyspace::{Alteration, KEYSPACE_CHANGES};
 use crate::recovery::RECOVERY;
 use quorate_strategies::NodeId;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// A change of the agreed state. Only admins may ask for one.
@@ -21,6 +22,8 @@ pub enum Order {
     NameDataCenter { name: String },
     /// Goes on without these members, even if they were a majority, and fences them.
     Recover { lost: BTreeSet<NodeId>, factor: Factor },
+    /// Puts these members into these racks, and moves the data accordingly. Empty: into none.
+    SetRacks { racks: BTreeMap<NodeId, String> },
 }
 
 impl Order {
@@ -29,6 +32,7 @@ impl Order {
         match self {
             Order::AlterKeyspace { .. } | Order::DropKeyspace { .. } => KEYSPACE_CHANGES,
             Order::NameDataCenter { .. } | Order::Recover { .. } => RECOVERY,
+            Order::SetRacks { .. } => RACKS,
         }
     }
 }
@@ -48,6 +52,10 @@ impl fmt::Display for Order {
             Order::Recover { lost, factor } => {
                 let lost = Vec::from_iter(lost.iter().map(NodeId::to_string)).join(",");
                 write!(f, "cluster recover --lost {lost} n={factor}")
+            }
+            Order::SetRacks { racks } => {
+                let racks = racks.iter().map(|(id, rack)| format!("{id}:{}", rack.escape_debug()));
+                write!(f, "cluster set rack={}", Vec::from_iter(racks).join(","))
             }
         }
     }

@@ -1,6 +1,7 @@
 //! `quorate cluster can-stop`: whether every range keeps its quorum without some nodes.
 
 use super::access::{ClusterArgs, node_id};
+use super::relocate::member;
 use super::{FAILED, print_result};
 use anyhow::Context;
 use quorate_api::Level;
@@ -144,17 +145,17 @@ fn placements(view: &Description) -> anyhow::Result<[(Placement, Topology); 2]> 
     let chosen = chosen.with_context(|| format!("unknown strategy {}", status.partitioning))?;
     let before = view.hello.factor().unwrap_or(Factor::Total(status.replicas as usize));
     let after = view.hello.agreement.as_ref().and_then(|it| it.next_factor.clone());
-    let member = |it: &MemberStatus| {
-        let (rack, data_center) = (it.rack.clone(), it.data_center.clone());
-        Member { id: NodeId(it.id), weight: it.weight, rack, data_center }
-    };
-    Ok([("joining", &before), ("leaving", after.as_ref().unwrap_or(&before))].map(
-        |(not, factor)| {
-            let members = status.members.iter().filter(|it| it.change != not).map(member);
-            let topology = Topology::new(status.epoch, members.collect());
-            (factor.place(&*chosen.build(), &topology), topology)
-        },
-    ))
+    let without = |not| status.members.iter().filter(move |it| it.change != not).map(member);
+    let relocated = view.hello.node.iter().flat_map(|it| &it.relocated);
+    let moved = |old: Member| relocated.clone().find(|it| it.id == old.id).cloned().unwrap_or(old);
+    let sides = [
+        (without("joining").collect(), &before),
+        (without("leaving").map(moved).collect(), after.as_ref().unwrap_or(&before)),
+    ];
+    Ok(sides.map(|(members, factor)| {
+        let topology = Topology::new(status.epoch, members);
+        (factor.place(&*chosen.build(), &topology), topology)
+    }))
 }
 
 /// The share of the keys, from 0 to 1, whose other owners cannot satisfy a level.

@@ -60,6 +60,7 @@ mod put;
 mod recover;
 mod redis;
 mod redis_port;
+mod relocate;
 mod replace;
 mod replay;
 mod report;

@@ -1,7 +1,8 @@
-//! `quorate cluster plan`: what would move if nodes joined or left.
+//! `quorate cluster plan`: what would move if nodes joined, left or changed their racks.
 
 use super::access::{ClusterArgs, node_id};
 use super::join::Place;
+use super::relocate::{self, Racks, member};
 use super::text::TextTable;
 use super::{COULD_NOT_RUN, print_result, say};
 use quorate_api::factor::Factor;
@@ -24,12 +25,15 @@ pub struct Args {
     /// Nodes to remove, e.g. n3
     #[arg(long, value_name = "ID[,ID]", value_delimiter = ',', value_parser = node_id)]
     leave: Vec<NodeId>,
+    /// Other racks for members, as for `cluster set rack=`, e.g. n1:a,n2:b
+    #[arg(long, value_name = "ID:RACK[,ID:RACK]", value_parser = relocate::racks)]
+    set_rack: Option<Racks>,
     #[command(flatten)]
     access: ClusterArgs,
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    let Args { join, place, leave, access } = args;
+    let Args { join, place, leave, set_rack, access } = args;
     let member = |id| {
         let Place { weight, rack, data_center } = place.clone();
         Member { id, weight, rack, data_center }
@@ -40,8 +44,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let factor = described.max_by_key(|it| it.status.epoch).and_then(|it| it.hello.factor());
     let answers = answers.into_statuses();
     let running: Vec<StatusReply> = answers.into_iter().filter_map(|(_, it)| it.ok()).collect();
-    match Plan::new(&running, &join, &leave, factor) {
+    match Plan::new(&running, &join, &leave, &set_rack.unwrap_or_default(), factor) {
         Ok(plan) => {
+            super::guarantees::warn(&plan.warnings);
             print_result(access.json, || plan.as_json(), || plan.as_text())?;
             Ok(ExitCode::SUCCESS)
         }
@@ -61,6 +66,7 @@ struct Plan {
     nodes: BTreeMap<NodeId, Node>,
     /// Of one copy of all data. None if the engines do not tell.
     copy_bytes: Option<f64>,
+    warnings: Vec<String>,
 }
 
 /// Shares are parts of one copy of all data.
@@ -77,20 +83,16 @@ impl Plan {
         running: &[StatusReply],
         join: &[Member],
         leave: &[NodeId],
+        racks: &Racks,
         factor: Option<Factor>,
     ) -> Result<Plan, String> {
         let status = running.iter().max_by_key(|status| status.epoch).ok_or("no node answers")?;
         if let Some(it) = status.members.iter().find(|it| !it.change.is_empty()) {
             return Err(format!("n{} is still {}; plan when that has ended", it.id, it.change));
         }
-        let member = |it: &quorate_wire::MemberStatus| Member {
-            id: NodeId(it.id),
-            weight: it.weight,
-            rack: it.rack.clone(),
-            data_center: it.data_center.clone(),
-        };
         let members: Vec<Member> = status.members.iter().map(member).collect();
-        if let Some(stranger) = leave.iter().find(|id| !members.iter().any(|it| it.id == **id)) {
+        let mut named = leave.iter().chain(racks.keys());
+        if let Some(stranger) = named.find(|id| !members.iter().any(|it| it.id == **id)) {
             let known = members.iter().map(|it| it.id.to_string()).collect::<Vec<_>>().join(", ");
             return Err(format!("{stranger} is not a member; allowed: {known}"));
         }
@@ -101,6 +103,7 @@ impl Plan {
             quorate_server::check_location(&members, new)?;
         }
         let stay = members.iter().filter(|it| !leave.contains(&it.id)).cloned();
+        let stay = stay.map(|it| relocate::with_rack(it, racks));
         let later: Vec<Member> = stay.chain(join.iter().cloned()).collect();
         let replicas = status.replicas as usize;
         if later.len() < replicas {
@@ -114,12 +117,13 @@ impl Plan {
         };
         let (partitioner, count) = (chosen.build(), later.len());
         let place = |members| factor.place(&*partitioner, &Topology::new(1, members));
+        let warnings = relocate::warnings(&members, &later);
         let (now, then) = (place(members), place(later));
         let stored: u64 = running.iter().map(|status| status.data_bytes).sum();
         let shares = now.ownership();
         let held = running.iter().filter_map(|it| Some(shares.get(&NodeId(it.id))?.replica));
         let copy_bytes = (stored > 0).then(|| stored as f64 / held.sum::<f64>());
-        Ok(Plan { replicas, members: count, nodes: nodes(&now, &then), copy_bytes })
+        Ok(Plan { replicas, members: count, nodes: nodes(&now, &then), copy_bytes, warnings })
     }
 
     fn moved(&self) -> f64 {
@@ -175,6 +179,7 @@ impl Plan {
             "moves": self.moved() / self.replicas as f64,
             "moves_bytes": bytes(self.moved()),
             "nodes": nodes.collect::<Vec<_>>(),
+            "warnings": self.warnings,
         })
     }
 }
@@ -225,7 +230,8 @@ mod tests {
     #[test]
     fn a_joining_node_gets_its_part_of_all_copies() {
         // Each of three nodes holds one copy of 3 GiB. The fourth one takes a quarter of each.
-        let plan = Plan::new(&running(3), &[Member::new(NodeId(4))], &[], None).unwrap();
+        let plan =
+            Plan::new(&running(3), &[Member::new(NodeId(4))], &[], &Racks::new(), None).unwrap();
         let joined = &plan.nodes[&NodeId(4)];
         assert!((0.6..0.9).contains(&joined.receives), "{joined:?}");
         assert_eq!((joined.owns_now, joined.from.len()), (0.0, 3));
@@ -241,7 +247,8 @@ mod tests {
         east[2].members.iter_mut().for_each(|it| it.data_center = "east".to_string());
         let plan = |id, place: &str| {
             let new = Member { data_center: place.to_string(), ..Member::new(NodeId(id)) };
-            Plan::new(&east, &[new], &[], None).map(|plan| plan.nodes[&NodeId(id)].owns_then)
+            Plan::new(&east, &[new], &[], &Racks::new(), None)
+                .map(|plan| plan.nodes[&NodeId(id)].owns_then)
         };
         assert!(plan(1, "east").unwrap_err().starts_with("n1 is a member already"));
         assert!(plan(6, "").unwrap_err().contains("`--data-center east`"));
@@ -252,13 +259,17 @@ mod tests {
     fn a_change_that_cannot_be_is_refused() {
         let refused = |leave: &[u64]| {
             let leave: Vec<NodeId> = leave.iter().copied().map(NodeId).collect();
-            Plan::new(&running(3), &[], &leave, None).unwrap_err()
+            Plan::new(&running(3), &[], &leave, &Racks::new(), None).unwrap_err()
         };
         assert_eq!(refused(&[9]), "n9 is not a member; allowed: n1, n2, n3");
         assert_eq!(refused(&[1]), "2 nodes would remain; allowed: 3 or more");
-        assert_eq!(Plan::new(&[], &[], &[], None).unwrap_err(), "no node answers");
+        assert_eq!(Plan::new(&[], &[], &[], &Racks::new(), None).unwrap_err(), "no node answers");
         let mut changing = running(4);
         changing[3].members[3].change = "joining".to_string();
-        assert!(Plan::new(&changing, &[], &[], None).unwrap_err().contains("n4 is still joining"));
+        assert!(
+            Plan::new(&changing, &[], &[], &Racks::new(), None)
+                .unwrap_err()
+                .contains("n4 is still joining")
+        );
     }
 }

@@ -1,24 +1,22 @@
-//! `quorate cluster set`: changes the replication factor of a running cluster, or names its data
-//! centre.
+//! `quorate cluster set`: changes the replication factor of a running cluster, or where its members
+//! are.
 
 use super::access::{ClusterArgs, node_id};
+use super::relocate::{self, Racks};
 use super::{FAILED, guarantees, print_result, say};
 use quorate_api::factor::Factor;
-use quorate_api::order::Order;
 use quorate_client::Client;
 use quorate_strategies::NodeId;
-use quorate_wire::StatusReply;
 use serde_json::json;
-use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// Change the replication factor, or name the data centre, while the cluster serves requests
+/// Change the replication factor, the racks or the data centre while the cluster serves requests
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// n=5, or a number per data centre: n=east:3,west:3. One that is left out drops its data. Or
-    /// data_center=east, for all members that have none
-    #[arg(value_name = "n=FACTOR|data_center=NAME", value_parser = setting)]
+    /// data_center=east, for all members that have none. Or rack=n1:a,n2:b, for these members
+    #[arg(value_name = "n=FACTOR|data_center=NAME|rack=ID:RACK,…", value_parser = setting)]
     setting: Setting,
     /// Remove these nodes in the same change
     #[arg(long, value_name = "ID[,ID]", value_delimiter = ',', value_parser = node_id)]
@@ -40,13 +38,17 @@ const POLLS_UNTIL_WORD: u32 = 50;
 enum Setting {
     Factor(Factor),
     DataCenter(String),
+    Racks(Racks),
 }
 
 fn setting(text: &str) -> Result<Setting, String> {
     match text.split_once('=') {
         Some(("data_center", name)) => Ok(Setting::DataCenter(name.to_string())),
         Some(("n" | "N" | "replication.n", _)) => factor(text).map(Setting::Factor),
-        _ => Err("expected n=FACTOR, such as n=5 or n=east:3,west:3, or data_center=NAME".into()),
+        Some(("rack" | "racks", pairs)) => relocate::racks(pairs).map(Setting::Racks),
+        _ => Err("expected n=FACTOR, such as n=5 or n=east:3,west:3, data_center=NAME, or \
+                  rack=ID:RACK, such as rack=n1:a,n2:b"
+            .into()),
     }
 }
 
@@ -62,10 +64,9 @@ pub(super) fn factor(text: &str) -> Result<Factor, String> {
 pub fn run(Args { setting, leave, force, no_wait, access }: Args) -> anyhow::Result<ExitCode> {
     let factor = match setting {
         Setting::Factor(factor) => factor,
-        Setting::DataCenter(name) => {
-            anyhow::ensure!(leave.is_empty(), "`--leave` goes only with n=FACTOR");
-            return name_center(&name, no_wait, &access);
-        }
+        _ if !leave.is_empty() => anyhow::bail!("`--leave` goes only with n=FACTOR"),
+        Setting::DataCenter(name) => return relocate::name_center(&name, no_wait, &access),
+        Setting::Racks(racks) => return relocate::set_racks(&racks, no_wait, &access),
     };
     let mut warnings = Vec::new();
     let set = access.as_operator(async |client: &Client| {
@@ -88,32 +89,6 @@ pub fn run(Args { setting, leave, force, no_wait, access }: Args) -> anyhow::Res
     };
     let document = || json!({ "n": factor, "state": state, "warnings": warnings });
     print_result(access.json, document, || format!("n={factor}: {text}\n"))?;
-    Ok(ExitCode::SUCCESS)
-}
-
-fn name_center(name: &str, no_wait: bool, access: &ClusterArgs) -> anyhow::Result<ExitCode> {
-    let set = access.as_operator(async |client: &Client| {
-        let order = Order::NameDataCenter { name: name.to_string() };
-        client.order(&order).await.map_err(|error| error.to_string())?;
-        let statuses = client.status_all().await;
-        let epoch = statuses.iter().flat_map(|it| &it.1).map(|it| it.epoch).max();
-        let is_done = |it: &StatusReply| match it.members.iter().any(|it| it.data_center.is_empty())
-        {
-            true if Some(it.epoch) > epoch => Err("the change was cancelled".to_string()),
-            has_unnamed => Ok(!has_unnamed),
-        };
-        if !no_wait {
-            access.within(super::wait::until_at_rest(client, &BTreeSet::new(), is_done)).await??;
-        }
-        Ok::<(), String>(())
-    })?;
-    if let Err(error) = set {
-        say(format!("quorate: {error}"));
-        return Ok(ExitCode::from(FAILED));
-    }
-    let (state, text) = if no_wait { ("moving", "accepted") } else { ("done", "in effect") };
-    let document = || json!({ "data_center": name, "state": state });
-    print_result(access.json, document, || format!("data_center={name}: {text}\n"))?;
     Ok(ExitCode::SUCCESS)
 }
 

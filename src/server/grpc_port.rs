@@ -274,6 +274,8 @@ impl GrpcPort {
                 match self.node.report().await {
                     Some(report) => {
                         info.warnings.clone_from(&report.warnings);
+                        info.relocated =
+                            crate::racks::relocated(&report.members).cloned().collect();
                         info.jobs.clone_from(&report.jobs);
                         info.is_seeking = report.wait.is_some();
                         (info.is_purging, info.is_fenced) = (report.is_purging, report.is_fenced);

@@ -482,11 +482,18 @@ impl Stored {
         let names_no_stranger = self.members.as_ref().is_some_and(|state| {
             let known = || state.members.iter().chain(state.next.iter().flatten());
             let mut named = layout.members.iter();
-            // The cluster may have given it a data centre since.
+            // The cluster may have changed its place since, which the file need not repeat.
+            let fits = |own: &str, known: &str| own.is_empty() || own == known;
             let is = |it: &Member, known: &Member| {
-                known == it || *it == Member { data_center: String::new(), ..known.clone() }
+                (it.id, it.weight) == (known.id, known.weight)
+                    && fits(&it.rack, &known.rack)
+                    && fits(&it.data_center, &known.data_center)
             };
-            named.all(|it| known().any(|known| is(it, known)) || state.removed.contains(&it.id))
+            named.all(|it| {
+                known().any(|known| is(it, known))
+                    || self.layout.members.contains(it)
+                    || state.removed.contains(&it.id)
+            })
         });
         if layout.members != self.layout.members && !names_no_stranger {
             let (was, is) = (self.layout.describe_members(), layout.describe_members());

@@ -76,6 +76,7 @@ mod origin;
 mod outbox;
 mod peers;
 mod process;
+mod racks;
 mod redis;
 mod security;
 mod shared;
@@ -99,6 +100,7 @@ pub use migration::migrate;
 #[doc(hidden)]
 pub use migration::{holds_first_format, is_first_format, mark_restored};
 pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, PURGED, STREAMED, client_key};
+pub use racks::missing_racks;
 pub use security::Security;
 pub use start::{ServeError, StartOptions, UnderTest, check, run, run_setup, run_with};
 

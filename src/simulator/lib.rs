@@ -28,7 +28,7 @@
 //!   combines the messages of several steps.
 //! * Computing takes no time. So latencies do not include the CPU, and the load is never too high.
 //! * The LSM engine does not run here.
-//! * Each host has one node, and there are no racks.
+//! * Each host has one node. A member has a rack only once an order has given it one.
 
 mod clock;
 pub mod compaction_model;

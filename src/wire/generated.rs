@@ -517,7 +517,7 @@ pub struct MemberStatus {
     pub owns_first: f64,
     #[prost(double, tag = "11")]
     pub owns_any: f64,
-    /// While ranges move: `joining`, `leaving`, or `resizing` for another replication factor.
+    /// While ranges move: `joining`, `leaving`, or `resizing` for another factor or location.
     #[prost(string, tag = "12")]
     pub change: ::prost::alloc::string::String,
     /// The latest epoch for which it has read its ranges, and removed those that it gave away.

@@ -26,7 +26,6 @@
 //! * Removing a node that is down also removes the copies that it holds for others. So that
 //!   takes an operator who forces it.
 //! * A delete without a context deletes what its quorum has, so it may miss such a write.
-//! * Stand-ins are chosen without regard to racks.
 //! * Keys that are linearizable have no stand-ins, nor has any key while ranges move.
 
 use super::UNTRACKED;

@@ -95,7 +95,7 @@ impl Epochs {
 }
 
 /// The state in which the ranges of this change begin to move, if it is allowed now.
-fn allowed(view: &View, change: TopologyChange) -> Result<ClusterState, Failure> {
+pub(super) fn allowed(view: &View, change: TopologyChange) -> Result<ClusterState, Failure> {
     allowed_for(view, change, &view.settings.replication.factor())
 }
 
@@ -122,23 +122,6 @@ pub(super) fn allowed_for(
     };
     state.lost = Lost { nodes: leaving.into_iter().filter(is_lost).collect(), is_forced };
     keeps_all_writes(view, &state.lost).map(|()| state)
-}
-
-/// The same for a change that puts all members without a data centre into this one, or all if
-/// each has one.
-pub(super) fn named(view: &View, name: &str) -> Result<ClusterState, Failure> {
-    let is_special = |it: char| it.is_control() || it.is_whitespace() || ":,{}\"".contains(it);
-    if !(1..=64).contains(&name.len()) || name.contains(is_special) {
-        let allowed = "1 to 64 bytes without spaces, colons, commas, braces or quotes";
-        return Err(Failure::Invalid(format!("the data centre is {name:?}; allowed: {allowed}")));
-    }
-    let mut state = allowed(view, TopologyChange::default())?;
-    let renames = state.next.iter().flatten().all(|it| !it.data_center.is_empty());
-    for member in state.next.iter_mut().flatten().filter(|it| renames || it.data_center.is_empty())
-    {
-        member.data_center = name.to_string();
-    }
-    Ok(state)
 }
 
 /// Refuses to begin a move while a member that stays has not finished the last one.

@@ -16,6 +16,7 @@ mod lineage;
 mod members;
 mod orders;
 mod recovery;
+mod relocation;
 mod resize;
 mod undecided;
 mod wishes;

@@ -5,16 +5,13 @@
 
 use super::Epochs;
 use super::fence::{REPEAT_US, patience_us};
-use super::members::named;
 use super::wishes::MAX_WAITING;
 use crate::view::View;
 use crate::{ClientTag, Effect};
 use bytes::Bytes;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::order::Order;
-use quorate_api::recovery::RECOVERY;
 use quorate_api::{Failure, Reply};
-use quorate_strategies::Member;
 
 /// A recovery outwaits the failure detectors, which may not have noticed the loss yet.
 const RECOVERY_US: u64 = 15_000_000;
@@ -107,39 +104,8 @@ impl Epochs {
             Order::DropKeyspace { name, deletes_data } => self.drop(view, it, &name, deletes_data),
             Order::NameDataCenter { name } => self.name_center(view, it, &name),
             Order::Recover { lost, factor } => self.recover(view, it, &lost, &factor),
+            Order::SetRacks { racks } => self.set_racks(view, it, &racks),
             other => Err(Failure::Invalid(format!("this release cannot `{other}`"))),
         }
-    }
-
-    /// Begins a move to the same members with the name. Usually no range moves with it.
-    fn name_center(
-        &mut self,
-        view: &View,
-        it: &mut Pursuit,
-        name: &str,
-    ) -> Result<Progress, Failure> {
-        let members = &view.settings.next.as_ref().unwrap_or(&view.settings.topology).members;
-        let replication = &view.settings.replication;
-        let is_counted = replication.is_per_center() || replication.next_factor.is_some();
-        let is_mistyped =
-            |it: &Member| it.data_center == members[0].data_center && it.data_center != name;
-        let may_rename = !is_counted && members.iter().all(is_mistyped);
-        if members.iter().all(|it| !it.data_center.is_empty()) && !may_rename {
-            let why = "all members have a data centre already. It cannot be changed once there \
-                       are several, or `n` names it";
-            let is_done = members.iter().any(|it| it.data_center == name);
-            return if is_done { Ok(Progress::Done) } else { Err(Failure::Invalid(why.into())) };
-        }
-        match (named(view, name), self.hindrance(view, RECOVERY)) {
-            (Err(invalid @ Failure::Invalid(_)), _) => return Err(invalid),
-            (_, Some(why)) | (Err(Failure::Overloaded { what: why }), _) => {
-                return Ok(Progress::Waits(why));
-            }
-            (Ok(state), None) if it.takes_turn(view, self) => {
-                self.propose(view, self.next_state(state, false), None);
-            }
-            _ => {}
-        }
-        Ok(undecided())
     }
 }

@@ -5,8 +5,7 @@ use crate::topology::{ClusterState, EpochState};
 use crate::{Effect, Event, Node, Now, purge};
 use quorate_api::Reply;
 use quorate_api::cluster::{MAINTENANCE, REPLICATION};
-use quorate_strategies::Member;
-use std::collections::BTreeSet;
+use quorate_strategies::Topology;
 use std::sync::Arc;
 
 impl Node {
@@ -80,14 +79,11 @@ impl Node {
         let missed_factor = !known.contains(&Some(self.settings.replication.factor()));
         // No change ends without a node that stays. So this one has lost its disk since, even if it
         // has read all that other empty nodes had.
-        let ids = |all: &[Member]| all.iter().map(|it| it.id).collect::<BTreeSet<_>>();
+        let members = Topology::new(state.epoch, state.members.clone()).members;
+        let missed_members = next.iter().chain([&topology]).all(|it| it.members != members);
         let has_forgotten = state.has(self.settings.id)
             && !self.has_empty_disk()
-            && (missed_factor
-                || next
-                    .iter()
-                    .chain([&topology])
-                    .all(|it| ids(&it.members) != ids(&state.members)));
+            && (missed_factor || missed_members);
         state.apply(&mut self.settings);
         let (before, prepared) = ((&topology, next.as_ref()), self.placer.known());
         self.routing = Arc::new(self.routing.following(before, &self.settings, prepared));

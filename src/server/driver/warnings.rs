@@ -2,6 +2,7 @@
 
 use super::Driver;
 use crate::layout::{Layout, fingerprint};
+use crate::racks::missing_racks;
 use quorate_api::guarantees;
 use quorate_config::Found;
 
@@ -11,7 +12,13 @@ impl Driver {
         let suspended = self.node.why_removal_is_suspended();
         let suspended = suspended.map(|why| format!("has suspended `remove_failed`: {why}"));
         let all = self.needs_id().into_iter().chain(suspended).chain(self.gives_up_writes());
-        all.chain(self.names_retired()).collect()
+        all.chain(self.names_retired()).chain(self.misses_racks()).collect()
+    }
+
+    fn misses_racks(&self) -> Option<String> {
+        let state = self.node.cluster_state();
+        let all = missing_racks(&state.members, state.next.as_ref().unwrap_or(&state.members));
+        all.into_iter().find(|it| it.0 == self.shared.id()).map(|it| it.1)
     }
 
     fn names_retired(&self) -> Option<String> {

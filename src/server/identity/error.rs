@@ -39,9 +39,9 @@ pub enum IdentityError {
     #[error(
         "{path}: `members` was {was} and is {is}, but it only names the nodes of a new cluster: \
          change it back. To add a node, run `quorate cluster join`; to remove one, run \
-         `quorate cluster leave`; to name their data centre, run \
-         `quorate cluster set data_center=NAME`. If this node was to join, but was started without \
-         `join` before, move its folder away"
+         `quorate cluster leave`; to name their racks or their data centre, run \
+         `quorate cluster set rack=ID:RACK,…` or `quorate cluster set data_center=NAME`. If this \
+         node was to join, but was started without `join` before, move its folder away"
     )]
     OtherMembers { path: String, was: String, is: String },
     #[error(

@@ -55,6 +55,7 @@ features! {
     Alter "an altered keyspace",
     Drop "a dropped keyspace",
     Naming "a named data centre",
+    Racks "changed racks",
     Recovery "a recovery",
     Scrub "a periodic scrub",
     Budget "a small background budget",

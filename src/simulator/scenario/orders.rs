@@ -9,8 +9,8 @@ use quorate_api::order::Order;
 use quorate_strategies::NodeId;
 
 const ORDER: &str = "allowed: a node, a time, and one of `drop PREFIX [delete_data]`, `alter \
-                     PREFIX [r= w= ttl=]`, `name DATA_CENTRE` or `recover NODE … [n=FACTOR]`, \
-                     as in \"n1 3s recover n2 n3\"";
+                     PREFIX [r= w= ttl=]`, `name DATA_CENTRE`, `racks NODE:RACK …` or `recover \
+                     NODE … [n=FACTOR]`, as in \"n1 3s recover n2 n3\"";
 
 pub(super) fn planned(text: &str, config: &Config) -> Result<Planned, String> {
     let node = |word: &str| {
@@ -29,6 +29,13 @@ pub(super) fn planned(text: &str, config: &Config) -> Result<Planned, String> {
             Intent::Once(Order::AlterKeyspace { name: new.name, change })
         }
         ("name", [name]) => Intent::Once(Order::NameDataCenter { name: name.to_string() }),
+        ("racks", [_, ..]) => {
+            let pair = |word: &&str| {
+                let (id, rack) = word.split_once(':').ok_or(ORDER)?;
+                node(id).map(|id| (id, rack.to_string()))
+            };
+            Intent::SetRacks(rest.iter().map(pair).collect::<Result<_, _>>()?)
+        }
         ("recover", [.., last]) => {
             let factor = last.strip_prefix("n=").map(str::parse).transpose().map_err(|_| ORDER)?;
             let lost = rest[..rest.len() - usize::from(factor.is_some())].iter();

@@ -8,7 +8,7 @@ use quorate_api::recovery::{Recovery, remaining_factor};
 use quorate_protocol::Node;
 use quorate_protocol::topology::ClusterState;
 use quorate_strategies::NodeId;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How often the operator repeats a recovery, and for how long he waits for its nodes to be lost.
 const REPEAT_US: u64 = 1_000_000;
@@ -24,6 +24,8 @@ pub(crate) struct Planned {
 #[derive(Clone, Debug)]
 pub(crate) enum Intent {
     Once(Order),
+    /// For those of the nodes that are members at the time.
+    SetRacks(BTreeMap<NodeId, String>),
     /// Without a factor, as much of the present one stays as fits.
     Recover(BTreeSet<NodeId>, Option<Factor>),
 }
@@ -48,6 +50,11 @@ impl World {
     pub(super) fn give_order(&mut self, planned: Planned) {
         let asked = match &planned.intent {
             Intent::Once(order) => Some((planned.node, order.clone())),
+            Intent::SetRacks(racks) => self.node(planned.node).map(|node| {
+                let (state, mut racks) = (node.cluster_state(), racks.clone());
+                racks.retain(|id, _| state.has(*id));
+                (planned.node, Order::SetRacks { racks })
+            }),
             Intent::Recover(lost, _) if lost.iter().all(|id| self.has_removed(*id)) => None,
             Intent::Recover(lost, factor) => {
                 let again = SimEvent::Order(planned.clone().into());

@@ -74,6 +74,7 @@ impl Checker {
         let has_grown = outsiders.any(|id| world.boot_of(id).is_some() && !world.has_removed(id));
         let is_named =
             |it: &Node| it.cluster_state().members.iter().any(|it| !it.data_center.is_empty());
+        let has_racks = |it: &Node| it.cluster_state().members.iter().any(|it| !it.rack.is_empty());
         let is_refined = |it: &Node| it.agreement().is_some_and(|it| it.refinement > 0);
         self.note([
             (Sloppy, cluster.replication.sloppy),
@@ -93,6 +94,7 @@ impl Checker {
                 config.locations.is_empty()
                     && world.ids().filter_map(|id| world.node(id)).any(is_named),
             ),
+            (Racks, world.ids().filter_map(|id| world.node(id)).any(has_racks)),
             (Scrub, world.files.extras.timing != Default::default()),
             (Budget, world.files.extras.limits.background_kib_per_s.is_some()),
             (Placing, world.files.placing.is_some() && world.moved_us > 0),

@@ -1,5 +1,5 @@
-//! Weaves rollbacks, changes of keyspaces and recoveries into a scenario, with crashes among their
-//! steps.
+//! Weaves rollbacks, changes of keyspaces and racks, and recoveries into a scenario, with crashes
+//! among their steps.
 
 use super::super::active_faults::ActiveFaults;
 use super::super::fault::Fault;
@@ -33,6 +33,9 @@ impl Generator {
             (changes_members && self.locations.is_empty() && self.chance(5)).then_some(Part::Name),
         );
         parts.extend((may_recover && self.nodes > 1 && self.chance(15)).then_some(Part::Recover));
+        while changes_members && self.nodes > 2 && self.chance(12) && parts.len() < 6 {
+            parts.push(Part::Racks);
+        }
         let length = self.body.len() as u64;
         let mut parts =
             Vec::from_iter(parts.into_iter().map(|it| (self.range(length / 3..=length), it)));
@@ -51,6 +54,7 @@ impl Generator {
                 Part::Alter(keyspace) => self.alter(setup, keyspace),
                 Part::Drop(keyspace) => self.drop_keyspace(setup, keyspace),
                 Part::Name => self.order(setup, "name east"),
+                Part::Racks => self.set_racks(setup),
                 Part::Recover => self.recover(setup, members),
             }
         }
@@ -148,6 +152,18 @@ impl Generator {
         }
     }
 
+    fn set_racks(&mut self, setup: &mut Setup) {
+        let mut order = "racks".to_string();
+        for id in (1..=self.nodes.into()).map(NodeId) {
+            if id.0 == 1 || self.chance(75) {
+                order += &format!(" {id}:{}", self.pick(&["a", "a", "b", "b", "c", ""]));
+            }
+        }
+        self.use_keys("q", Some(Level::Quorum), &[]);
+        self.order(setup, &order);
+        self.use_keys("q", Some(Level::Quorum), &[]);
+    }
+
     fn recover(&mut self, setup: &mut Setup, members: u16) {
         let lost = self.victims(members);
         self.use_keys("q", Some(Level::Quorum), &[]);
@@ -212,5 +228,6 @@ enum Part<'a> {
     Alter(&'a Keyspace),
     Drop(&'a Keyspace),
     Name,
+    Racks,
     Recover,
 }
