@@ -174,6 +174,11 @@ impl Checker {
             && self.may_fork(world)
     }
 
+    /// Whether founders that have lost their disks may never find the other members.
+    pub(super) fn may_have_two_clusters(&self, world: &World) -> bool {
+        world.has_stranded_founders() || world.ids().any(|id| self.may_be_a_new_cluster(world, id))
+    }
+
     /// Founders that look for their cluster must also have been cut off from its present members.
     pub(super) fn may_fork(&self, world: &World) -> bool {
         let first: Vec<NodeId> = world.ids().take(self.config.members.into()).collect();
@@ -231,10 +236,8 @@ impl Checker {
             && was_quick(world, sent)
             && self.is_healed()
             && self.deadlines.are_none()
-            && !world.ids().any(|id| {
-                self.may_be_a_new_cluster(world, id)
-                    || world.is_seeking(id) && !world.has_removed(id)
-            })
+            && !self.may_have_two_clusters(world)
+            && !world.ids().any(|id| world.is_seeking(id) && !world.has_removed(id))
             && is_member(world, request.node)
             && state.is_some_and(|state| state.next.is_none())
     }

@@ -43,9 +43,7 @@ impl Checker {
             Some("lost nodes had changed the cluster before a recovery")
         } else if members.all(|id| world.node(id).is_none()) || world.has_forgotten_recovery() {
             Some("every member has lost its disk")
-        } else if world.has_stranded_founders()
-            || world.ids().any(|id| self.may_be_a_new_cluster(world, id))
-        {
+        } else if self.may_have_two_clusters(world) {
             Some("most founders have lost their disks, and have missed a change")
         } else if self.has_lost_a_join(world) {
             Some("a join was known only to members that have lost their disks")
