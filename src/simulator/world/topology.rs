@@ -132,11 +132,11 @@ impl World {
         let mut settings = self.machines[index(node)].settings.clone();
         state.apply(&mut settings);
         let agreement = self.node(node).and_then(Node::agreement).cloned();
-        self.machines[index(node)].agreement.clone_from(&agreement);
         settings.follow_factor(agreement.as_ref());
         self.machines[index(node)].has_left = !state.has(node);
         if state.has(node) {
             self.machines[index(node)].settings = settings.clone();
+            self.machines[index(node)].agreement.clone_from(&agreement);
         }
         if !self.is_later(state, agreement.as_ref()) {
             return;
