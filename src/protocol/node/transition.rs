@@ -1,7 +1,7 @@
 //! Carries out what was decided: all parts of the node switch to an epoch in the same step.
 
 use crate::epochs::{Decision, Descent, Epochs};
-use crate::topology::{ClusterState, EpochState};
+use crate::topology::{ClusterState, EpochState, SYSTEM_PREFIX};
 use crate::{Effect, Event, Node, Now, purge};
 use quorate_api::Reply;
 use quorate_api::cluster::{MAINTENANCE, REPLICATION};
@@ -95,9 +95,11 @@ impl Node {
         self.membership.follow(&self.settings, now);
         out.push(Effect::Event(Event::TopologyChanged { epoch: state.epoch }));
         out.push(Effect::Topology(state));
-        let (_, replica, mut ctx) = self.split(now, out);
+        let (coordinator, replica, mut ctx) = self.split(now, out);
         replica.enter_epoch(&mut ctx);
         if has_forgotten {
+            // Their quorums are those of a cluster that is no more.
+            coordinator.end_requests(&mut ctx, |key| !key.starts_with(SYSTEM_PREFIX), |_| true);
             out.push(Effect::Remove { ticket: 0, key: crate::storage::BOOTSTRAPPED });
             self.intake.begin(&self.routing, &self.settings, now);
         }
