@@ -141,6 +141,8 @@ pub struct World {
     pub(crate) files: Files,
     /// An empty founder has heard no member in time, or only an outdated one.
     pub(crate) may_have_forked: bool,
+    /// Of the latest epoch, with the nodes that join in it.
+    members: Vec<NodeId>,
     /// Its cluster has overtaken the first one's epoch.
     follows_fork: bool,
     now_us: u64,
@@ -227,6 +229,7 @@ impl World {
         Ok(World {
             files: Files::default(),
             may_have_forked: false,
+            members: (1..=config.members.into()).map(NodeId).collect(),
             follows_fork: false,
             moved_us: 0,
             retired: Vec::new(),

@@ -100,6 +100,11 @@ impl World {
         self.removed.contains(&id)
     }
 
+    /// Whether the latest epoch has a node. That of a second cluster may never have heard of it.
+    pub(crate) fn has_member(&self, id: NodeId) -> bool {
+        self.members.contains(&id) && !self.has_removed(id)
+    }
+
     /// Whether a running node has missed a whole change of the members.
     pub fn is_outdated(&self, id: NodeId) -> bool {
         self.node(id).is_some_and(|node| node.cluster_state().epoch + 2 <= self.routing.epoch())
@@ -158,6 +163,7 @@ impl World {
             self.factors.retain(|it| *it != factor);
             self.factors.push(factor);
         }
+        self.members = settings.addresses.keys().copied().collect();
         self.removed = settings.removed;
         if let Some(agreement) = &agreement {
             self.keyspaces.clone_from(&agreement.settings.keyspaces);

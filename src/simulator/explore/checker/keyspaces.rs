@@ -205,7 +205,7 @@ impl Checker {
             };
             // A corrupt disk may have lost a tombstone or a removal after its search.
             let is_sound = |id: &NodeId| self.data_loss.of(&[*id], world.now_us()).unnoticed == 0;
-            let mut members = world.ids().filter(|id| !world.has_removed(*id) && is_sound(id));
+            let mut members = world.ids().filter(|id| world.has_member(*id) && is_sound(id));
             let place = world.storage_key(key);
             if let Some(id) =
                 members.find(|id| has(*id, &place) || has(*id, &storage::copy_key(&place)))
