@@ -17,7 +17,8 @@
 //! * Every request gets exactly one reply, at most one tick of the timer wheel after its deadline.
 //! * If a replica acknowledges a write twice, it counts once.
 //! * An answer is dropped if its request is no longer pending.
-//! * At most `limits.in_flight` requests wait, and at most as many linger.
+//! * At most `limits.in_flight` requests wait, and at most as many linger. The node's one proposal
+//!   for the next epoch comes on top, since the others may be waiting for just that epoch.
 //! * What lingers takes no memory that a waiting request needs.
 
 mod admission;
@@ -164,8 +165,8 @@ impl Coordinator {
                 self.admission.count(ctx, &request.key)?;
             }
             request::apply_defaults(ctx, &mut request);
+            self.require_room(ctx)?;
         }
-        self.require_room(ctx)?;
         let limit = ctx.settings.limits.in_flight;
         let Request { key, operation, level, context, timeout_ms, sloppy } = request;
         let timing = &ctx.settings.timing;

@@ -210,8 +210,9 @@ impl Checker {
             };
             let InFlight { reads, writes, lingering, loads, saves, queued, queued_bytes } =
                 node.in_flight();
+            let proposals = usize::from(reads + writes > limit && node.is_settling());
             for (what, found, limit) in [
-                ("requests", reads + writes, limit),
+                ("requests", reads + writes, limit + proposals),
                 ("answered requests", lingering, limit),
                 ("changes and reads as a replica", loads + saves + queued, as_replica),
                 ("bytes of no change", if queued == 0 { queued_bytes } else { 0 }, 0),
