@@ -68,7 +68,9 @@ impl NodeHandle {
         memory: Arc<Memory>,
     ) -> NodeHandle {
         let open = Arc::new(Calls::new(clocks, &config.cluster.timing, memory));
-        let slots = Slots::new(config.cluster.limits.connections, clocks, open.patience_us);
+        let (most, io_threads) =
+            (config.cluster.limits.connections, config.extras.cluster.io_threads);
+        let slots = Slots::new(most, io_threads, clocks, open.patience_us);
         NodeHandle {
             inbox: inbox.clone(),
             shared: Arc::clone(shared),

@@ -16,6 +16,8 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 /// Standard streams, listeners, and what the threads wait with.
 const OWN_FILES: u64 = 20;
+/// Its poll and its waker.
+const FILES_PER_IO_THREAD: u64 = 2;
 
 /// The budget, however few descriptors are left.
 const LEAST: usize = 24;
@@ -30,6 +32,7 @@ pub enum Class {
 
 pub struct Slots {
     most: usize,
+    own_files: u64,
     clocks: Clocks,
     /// After this time an idle connection yields to another.
     patience_us: u64,
@@ -89,12 +92,13 @@ impl Open {
 }
 
 impl Slots {
-    pub fn new(most: usize, clocks: Clocks, patience_us: u64) -> Slots {
-        Slots { most, clocks, patience_us, engine_files: 0.into(), open: Arc::default() }
+    pub fn new(most: usize, io_threads: usize, clocks: Clocks, patience_us: u64) -> Slots {
+        let own_files = OWN_FILES + FILES_PER_IO_THREAD * io_threads as u64;
+        Slots { most, own_files, clocks, patience_us, engine_files: 0.into(), open: Arc::default() }
     }
 
     fn total(&self) -> usize {
-        let free = file_limit().saturating_sub(OWN_FILES + self.engine_files.load(Relaxed));
+        let free = file_limit().saturating_sub(self.own_files + self.engine_files.load(Relaxed));
         ((free / 4 * 3).min(self.most as u64) as usize).max(LEAST)
     }
 
@@ -221,7 +225,7 @@ mod tests {
 
     #[test]
     fn connections_yield_to_the_engine_but_are_never_shut_out() {
-        let slots = Slots::new(80, Clocks::start(), u64::MAX);
+        let slots = Slots::new(80, 0, Clocks::start(), u64::MAX);
         let fill = |class| Vec::from_iter(std::iter::from_fn(|| settled(&slots, class)));
         for (left, allowed) in [(200, [60, 10, 10]), (100, [45, 7, 8]), (0, [18, 3, 3])] {
             slots.set_engine_files(file_limit() - left);
@@ -233,7 +237,7 @@ mod tests {
 
     #[test]
     fn idle_connections_yield_to_clients_and_sessions_only_to_the_engine() {
-        let slots = Slots::new(80, Clocks::start(), 0);
+        let slots = Slots::new(80, 0, Clocks::start(), 0);
         let idle = Vec::from_iter((0..99).filter_map(|_| settled(&slots, Class::Client)));
         let sessions = Vec::from_iter(std::iter::from_fn(|| slots.for_session().ok()));
         assert_eq!((idle.len(), survivors(idle), sessions.len(), slots.shed()), (99, 0, 60, 0));
