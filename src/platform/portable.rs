@@ -9,6 +9,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::net::SocketAddr;
 use std::os::fd::OwnedFd;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -19,6 +20,10 @@ pub const MEASURES_USAGE: bool = false;
 pub fn preallocate(_file: &File, _bytes: u64) {}
 
 pub fn read_ahead(_file: &File, _offset: u64, _bytes: u64) {}
+
+pub fn inode(path: &Path) -> io::Result<(u64, u64)> {
+    path.metadata().map(|found| (found.dev(), found.ino()))
+}
 
 pub fn read_cached(_file: &File, _buffer: &mut [u8], _offset: u64) -> bool {
     false

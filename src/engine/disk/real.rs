@@ -75,7 +75,7 @@ impl Disk for Real {
     }
 
     fn inode(&self, path: &Path) -> io::Result<Option<(u64, u64)>> {
-        path.metadata().map(|found| Some((found.dev(), found.ino())))
+        quorate_platform::inode(path).map(Some)
     }
 
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Any + Send + Sync>>> {

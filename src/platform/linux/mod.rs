@@ -9,13 +9,16 @@ pub use clock::*;
 pub use machine::*;
 pub use process::*;
 
-use rustix::fs::{Advice, FallocateFlags, FsWord, fadvise, fallocate, fstatfs};
+use rustix::fs::{Advice, AtFlags, CWD, FallocateFlags, FsWord, StatxFlags};
+use rustix::fs::{fadvise, fallocate, fstatfs, makedev, statx};
 use rustix::io::{Errno, ReadWriteFlags, pread, preadv2};
 use socket2::{Domain, Socket, Type};
 use std::fs::File;
 use std::io;
 use std::net::SocketAddr;
 use std::num::NonZeroU64;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
 use std::time::Duration;
 
 /// Whether this platform reports the resource usage of processes and of the machine.
@@ -29,6 +32,16 @@ pub fn preallocate(file: &File, bytes: u64) {
 /// Starts reading a range into the page cache.
 pub fn read_ahead(file: &File, offset: u64, bytes: u64) {
     let _ = fadvise(file, offset, NonZeroU64::new(bytes), Advice::WillNeed);
+}
+
+/// The device and the inode to which a path leads. It does not ask for the file's times: since
+/// Linux 6.13, the next write would then change them, and its fsync would also write the inode.
+pub fn inode(path: &Path) -> io::Result<(u64, u64)> {
+    match statx(CWD, path, AtFlags::empty(), StatxFlags::INO) {
+        Ok(found) => Ok((makedev(found.stx_dev_major, found.stx_dev_minor), found.stx_ino)),
+        Err(Errno::NOSYS) => path.metadata().map(|found| (found.dev(), found.ino())),
+        Err(error) => Err(error.into()),
+    }
 }
 
 /// Fills the buffer from the page cache. False if a page is missing, or if the file system cannot
