@@ -17,6 +17,9 @@ use std::collections::VecDeque;
 /// A frame is cut at this many bytes. What is urgent waits for at most one of the others.
 const FRAME_BYTES: usize = 1 << 20;
 
+/// A frame for a peer is cut earlier: to make room for a second streamed block would copy the first.
+const PEER_FRAME_BYTES: usize = 192 << 10;
+
 /// The memory of a larger frame is not used again.
 const KEPT_BYTES: usize = 64 << 10;
 
@@ -53,7 +56,8 @@ impl Outbox {
     }
 
     pub fn push(&mut self, item: &impl Codec) {
-        let grows = |last: &Batch| !last.is_sealed() && last.len() < FRAME_BYTES;
+        let most = if self.kind == Kind::Messages { PEER_FRAME_BYTES } else { FRAME_BYTES };
+        let grows = |last: &Batch| !last.is_sealed() && last.len() < most;
         if !self.batches.back().is_some_and(grows) {
             let mut next = std::mem::take(&mut self.spare);
             next.begin(self.kind);
