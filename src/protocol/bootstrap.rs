@@ -55,6 +55,7 @@ mod source;
 
 pub(crate) use intake::{Answered, Content, Intake, Next};
 
+use super::blocks::Recent;
 use super::epoch_check::{Answer, EpochCheck, Standing};
 use super::membership::Membership;
 use super::overlap::Overlap;
@@ -127,6 +128,8 @@ pub(super) struct Bootstrap {
     /// Any number of leaving owners may be lost.
     is_forced: bool,
     sources: Vec<Source>,
+    /// Forgotten whenever the questions are, because records may be removed then.
+    pub recent: Recent,
     /// When reading begins.
     begins_us: u64,
     /// Numbers the questions, so that a late answer is not taken for the present one. It begins
@@ -191,6 +194,7 @@ impl Bootstrap {
             reads_all,
             is_forced: settings.lost.is_forced,
             sources,
+            recent: Recent::default(),
             begins_us,
             asked,
             has_failed,
@@ -232,6 +236,12 @@ impl Bootstrap {
 
     fn start_over(&mut self) {
         self.sources.iter_mut().for_each(Source::start_over);
+        self.forget_questions();
+    }
+
+    fn forget_questions(&mut self) {
+        self.sources.iter_mut().for_each(Source::forget_questions);
+        self.recent = Recent::default();
     }
 
     /// Whether a page of a source with a whole disk has been stored.

@@ -63,6 +63,11 @@ impl Walk {
         self.ahead.as_ref().map(|it| &it.0)
     }
 
+    /// Whether the token of a storage key is among those that it reads.
+    pub fn wants(&self, place: &[u8]) -> bool {
+        self.tokens.contains(storage::token(place))
+    }
+
     /// The share of its tokens that it has passed.
     pub fn done(&self) -> f64 {
         let share = |at: &Bytes| self.tokens.below(storage::token(at)) as f64;
@@ -88,7 +93,7 @@ impl Walk {
         let is_cut = page.len() >= limit || size(page) >= bytes;
         let last = page.last().filter(|_| is_cut).map(|it| it.0.slice(self.prefix.len()..));
         self.pass(last.unwrap_or(until));
-        page.pop_if(|it| !self.tokens.contains(storage::token(&it.0[self.prefix.len()..])));
+        page.pop_if(|it| !self.wants(&it.0[self.prefix.len()..]));
         self.probes = page.is_empty();
     }
 
@@ -105,7 +110,7 @@ impl Walk {
             let (mut last, mut is_empty, is_probe) = (None, true, limit == 1);
             let read =
                 engine.scan_with(Excluded(&after), Excluded(&until), limit, &mut |key, value| {
-                    if !is_probe || self.tokens.contains(storage::token(key)) {
+                    if !is_probe || self.wants(key) {
                         (goes_on, is_empty) = (each(key, value), false);
                     }
                     if is_probe || !goes_on {

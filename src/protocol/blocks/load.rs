@@ -7,6 +7,7 @@
 //! * The notes of a record are durable before it is.
 
 use super::format::{Item, Packed};
+use super::stored::Stored;
 use crate::expiry_index;
 use crate::key_protocol::KeyProtocol;
 use crate::keyspaces::Keyspaces;
@@ -18,8 +19,8 @@ use quorate_storage::internal::{Entry, commit_in_parts};
 use quorate_storage::{Engine, EngineError, Write};
 use quorate_strategies::conflict::Record;
 use std::collections::BTreeSet;
-use std::ops::Bound::Included;
-use std::ops::{ControlFlow, Range};
+use std::ops::Bound::{Excluded, Included};
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 /// What the node's state says about any record.
@@ -59,12 +60,10 @@ pub(crate) struct Load {
 pub(crate) type Unmerged = Option<Vec<(Bytes, Record)>>;
 
 pub(crate) struct Loaded {
-    pub span: Span,
     pub left: Vec<(RequestId, Unmerged)>,
-    /// The storage keys of the stored records, one after the other.
-    places: Vec<u8>,
-    /// For each of those, its place there and its digest.
-    digests: Vec<(Range<u32>, u64)>,
+    pub stored: Stored,
+    /// The disk has little else in the span.
+    pub is_nearly_all: bool,
     pub bytes: usize,
     pub notes: Vec<Note>,
     /// The earliest of the new entries among the expiring values.
@@ -73,12 +72,8 @@ pub(crate) struct Loaded {
     pub has_failed: bool,
 }
 
-impl Loaded {
-    /// The storage keys of the stored records, with their digests.
-    pub fn digests(&self) -> impl Iterator<Item = (&[u8], u64)> {
-        self.digests.iter().map(|(at, it)| (&self.places[at.start as usize..at.end as usize], *it))
-    }
-}
+/// A load is nearly all of its span if it is so many times as large as the rest.
+const NEARLY_ALL: usize = 64;
 
 /// A record to store.
 struct New<'a> {
@@ -89,9 +84,9 @@ struct New<'a> {
 
 impl Load {
     pub fn run(self, engine: &dyn Engine, report: &dyn Fn(EngineError)) -> Loaded {
-        let (left, places, digests, bytes, notes, expiry_s, has_failed) = Default::default();
-        let span = self.span.clone();
-        let mut loaded = Loaded { span, left, places, digests, bytes, notes, expiry_s, has_failed };
+        let (left, is_nearly_all, bytes, notes, expiry_s, has_failed) = Default::default();
+        let stored = Stored::new(self.span.clone());
+        let mut loaded = Loaded { left, stored, is_nearly_all, bytes, notes, expiry_s, has_failed };
         let (mut new, mut derived, mut last) = (Vec::new(), Vec::new(), &self.span.0[..]);
         for (id, block) in &self.blocks {
             let items = block.items().filter(|items| {
@@ -123,8 +118,19 @@ impl Load {
             Entry { key: place, value: record.bytes(), expires_s: *expires_s }
         };
         let entries = Vec::from_iter(new.iter().map(entry));
+        let is_nearly_all = self.has_less(engine, loaded.bytes / NEARLY_ALL);
         let stored = commit_in_parts(engine, derived).and_then(|()| engine.ingest(&entries));
-        Loaded { has_failed: stored.is_err(), ..loaded }
+        Loaded { has_failed: stored.is_err(), is_nearly_all, ..loaded }
+    }
+
+    /// Whether the engine is known to have fewer bytes than these in the span.
+    fn has_less(&self, engine: &dyn Engine, most_bytes: usize) -> bool {
+        let (Span(after, last), mut bytes) = (&self.span, 0);
+        let read = engine.scan_with(Excluded(after), Included(last), usize::MAX, &mut |key, it| {
+            bytes += key.len() + it.len();
+            if bytes < most_bytes { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        });
+        read.is_ok() && bytes < most_bytes
     }
 
     /// The replica refuses a record that is too large, and synchronises a system key.
@@ -136,7 +142,7 @@ impl Load {
 
     fn derive<'a>(
         &self,
-        Item { place, hash, .. }: Item<'a>,
+        item @ Item { place, hash, .. }: Item<'a>,
         record: Record,
         loaded: &mut Loaded,
         derived: &mut Vec<Write>,
@@ -147,9 +153,7 @@ impl Load {
             KeyProtocol::Quorum(_) => hash,
             KeyProtocol::Paxos { .. } => protocol.digest(place, record.bytes()),
         };
-        let start = loaded.places.len() as u32;
-        loaded.places.extend_from_slice(place);
-        loaded.digests.push((start..loaded.places.len() as u32, digest));
+        loaded.stored.add(item, digest);
         loaded.bytes += place.len() + record.bytes().len();
         let mut put = |key: &[u8], value: &[u8], expires_s| {
             derived.push(Entry { key, value, expires_s }.into());

@@ -13,10 +13,12 @@
 mod format;
 mod load;
 mod read;
+mod stored;
 
 pub(crate) use format::Packed;
 pub(crate) use load::{Load, Loaded, Rules, Span, Unmerged};
 pub(crate) use read::{Pack, Read, Survey, known_hash};
+pub(crate) use stored::Recent;
 
 use quorate_storage::{Engine, EngineError};
 

@@ -1,7 +1,7 @@
 //! The two reads for a block: the receiver's of what it has, and the source's of the rest.
 
-use super::Rules;
 use super::format::Writer;
+use super::{Recent, Rules};
 use crate::bootstrap::Page;
 use crate::key_protocol::KeyProtocol;
 use crate::routing::Routing;
@@ -26,6 +26,7 @@ pub(crate) struct Survey {
     pub epoch: u64,
     pub walk: Walk,
     pub rules: Arc<Rules>,
+    pub recent: Recent,
 }
 
 /// Packs those of the source's records that the receiver owns and lacks.
@@ -76,13 +77,37 @@ impl Read {
 
 impl Survey {
     pub fn run(self, engine: &dyn Engine, report: &dyn Fn(EngineError)) -> Read {
-        let (Survey { page, epoch, walk, rules }, mut known) = (self, Vec::new());
-        let most_bytes = page.block_bytes.unwrap_or(0) * READ_BLOCKS / 2;
+        let most_bytes = self.page.block_bytes.unwrap_or(0) * READ_BLOCKS / 2;
+        let remembered = self.remember(most_bytes);
+        let (Survey { page, epoch, walk, rules, .. }, mut known) = (self, Vec::new());
+        if let Some((known, through)) = remembered {
+            let (page, found) = (Page { through, ..page }, Some(known.into()));
+            return Read { page, epoch, found, records: 0, bytes: 0 };
+        }
         let read = Read::of((page, epoch, walk), (engine, report), most_bytes, |place, stored| {
             known.extend(known_hash(rules.keyspaces.protocol_at(place), place, stored));
             true
         });
         Read { found: read.found.and(Some(known.into())), ..read }
+    }
+
+    /// The hashes and the end of the page, if the last loads cover it.
+    fn remember(&self, most_bytes: usize) -> Option<(Vec<u8>, Option<Bytes>)> {
+        let last = self.page.through.clone().unwrap_or(storage::all_records().1);
+        let (mut after, mut known, mut bytes) = (&self.page.after, Vec::new(), 0);
+        while *after < last {
+            let stored = self.recent.after(after)?;
+            let rows = stored.after(after).take_while(|it| *it.0 <= *last);
+            for (place, hash, size) in rows.filter(|it| self.walk.wants(it.0)) {
+                known.extend(hash.to_le_bytes());
+                bytes += size;
+                if bytes >= most_bytes {
+                    return Some((known, Some(Bytes::copy_from_slice(place))));
+                }
+            }
+            after = &stored.span.1;
+        }
+        Some((known, self.page.through.clone()))
     }
 }
 

@@ -106,6 +106,10 @@ impl Intake {
 
     /// A load has ended. Its loader may need a rest.
     pub fn loaded(&mut self, now: Now, loaded: Loaded) {
+        let is_wanted = loaded.left.iter().all(|it| self.is_wanted(it.0, i64::MIN));
+        if let Some(Bootstrap { recent, .. }) = &mut self.bootstrap {
+            recent.note(loaded.stored, loaded.is_nearly_all && is_wanted && !loaded.has_failed);
+        }
         for (id, left) in loaded.left {
             match loaded.has_failed {
                 true => self.count_down(now, id, false),

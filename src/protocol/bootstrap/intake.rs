@@ -164,8 +164,7 @@ impl Intake {
 
     /// Takes no page that was asked for so far.
     pub fn forget_questions(&mut self) {
-        let sources = self.bootstrap.iter_mut().flat_map(|it| &mut it.sources);
-        sources.for_each(|it| it.forget_questions());
+        self.bootstrap.iter_mut().for_each(Bootstrap::forget_questions);
     }
 
     /// Turns to the ranges that this node lacks in a new epoch.

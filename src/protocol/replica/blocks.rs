@@ -46,7 +46,8 @@ impl Replica {
     pub fn survey(&mut self, ctx: &StepContext, page: Page, rules: Arc<Rules>) {
         let (walk, epoch) =
             (self.walk(ctx, &page, page.peer, ctx.settings.id), ctx.routing.epoch());
-        let survey = Survey { page: limited(ctx, page), epoch, walk, rules };
+        let recent = ctx.bootstrap.map(|it| it.recent.clone()).unwrap_or_default();
+        let survey = Survey { page: limited(ctx, page), epoch, walk, rules, recent };
         self.block_jobs.push(Work::Survey(survey).into());
     }
 

@@ -85,10 +85,10 @@ impl Replica {
     /// Counts what a load has stored, and lets the changes go on.
     pub fn release(&mut self, ctx: &mut StepContext, loaded: &Loaded) {
         self.read_only |= loaded.has_failed;
-        ctx.summary.end_load(&loaded.span, loaded.digests(), loaded.bytes);
+        ctx.summary.end_load(&loaded.stored.span, loaded.stored.digests(), loaded.bytes);
         loaded.notes.iter().for_each(|it| it.count(ctx));
         loaded.expiry_s.into_iter().for_each(|at_s| self.stripping.expect(at_s));
-        let released = self.holds.held.extract_if(.., |it| it.span == loaded.span);
+        let released = self.holds.held.extract_if(.., |it| it.span == loaded.stored.span);
         ctx.out.extend(released.flat_map(|it| it.deferred));
     }
 }

@@ -110,5 +110,7 @@ fn a_rebuilt_node_has_its_summary_without_reading_its_records() {
     run(&mut world, 10_000 * MS);
     assert!(world.loads > 0 && records(&world, 3).len() >= 3_000);
     assert!(cost(&world, 3, Job::Summary).read.records < 10);
+    assert!(cost(&world, 3, Job::StreamIn).read.records < 10, "to tell the second source of them");
+    assert!(cost(&world, 3, Job::StreamIn).written.records < 3_010, "none has come twice");
     assert!(!world.node(NodeId(3)).unwrap().has_wrong_summary(&records(&world, 3)));
 }
