@@ -16,6 +16,7 @@ from pathlib import Path
 DOCS = Path(__file__).resolve().parent
 ROOT = DOCS.parent
 SUMMARY = DOCS / "SUMMARY.md"
+FRONT = DOCS / "README.md"
 TOUR = DOCS / "start/tour.md"
 PICTURES = {".png", ".svg"}
 
@@ -26,6 +27,8 @@ LINK = re.compile(
     re.MULTILINE | re.DOTALL,
 )
 STORY = re.compile(r"^(\[\w+\.qs\]\(([^)]+)\)):$", re.MULTILINE)
+# The last paragraph of the front page says how to get the book, so the book omits it.
+CONTENTS = re.compile(r"\nThe \[table of contents\]\(SUMMARY\.md\)(?:.+\n)+\Z")
 
 
 class Book:
@@ -90,6 +93,10 @@ class Book:
 
     def add(self, page: Path) -> None:
         text = page.read_text("utf-8")
+        if page == FRONT:
+            text, omitted = CONTENTS.subn("", text)
+            if not omitted:
+                sys.exit(f"{page.relative_to(ROOT)}: must end with the link to {SUMMARY.name}")
         if page == TOUR:
             text, stories = STORY.subn(self.story, text)
             if stories != text.count("\n## "):
