@@ -17,7 +17,7 @@ use std::collections::VecDeque;
 /// A frame is cut at this many bytes. What is urgent waits for at most one of the others.
 const FRAME_BYTES: usize = 1 << 20;
 
-/// A frame for a peer is cut earlier: to make room for a second streamed block would copy the first.
+/// A frame for a peer is cut earlier. To make room for a second block would copy the first.
 const PEER_FRAME_BYTES: usize = 192 << 10;
 
 /// The memory of a larger frame is not used again.
