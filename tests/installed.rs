@@ -1,4 +1,4 @@
-//! The binary in an empty folder. CI runs these with the feature `portable`, too.
+//! The binary in an empty folder. Before a release, run these with the feature `portable`, too.
 
 use crate::common::experiment::{PROGRAM, SHORT, stderr};
 use quorate_platform::MEASURES_USAGE;
