@@ -48,10 +48,12 @@ pub(super) fn targets(table: &Table<'_>, grain: Grain, metric: &Column) -> Vec<(
     }))
 }
 
-/// Shades the faults of a timeline. A single trial also shows what followed them.
+/// Shades the faults of a timeline, unless they are renamed to nothing. A single trial also shows
+/// what followed them.
 pub(super) fn faults(marker: &Marker<'_>, chart: &mut Chart) {
     let rows = marker.cells.iter().flat_map(|rows| marker.table.counted(rows));
     let (panel, mut lasting) = (|row: &usize| marker.names.of(&marker.query.panels, *row), vec![]);
+    let mut unnamed = Vec::new();
     for rows in grouped(rows, panel) {
         let mut windows = Vec::new();
         for trial in marker.table.trials(&rows) {
@@ -62,8 +64,17 @@ pub(super) fn faults(marker: &Marker<'_>, chart: &mut Chart) {
         }
         windows.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
         let moments = windows.iter().filter(|_| rows.len() == 1).flat_map(|it| moments(it));
-        chart.events.insert(panel(&rows[0]), (spans(&windows), moments.collect()));
+        let mut shaded = Vec::new();
+        for span in spans(&windows) {
+            match marker.names.text(&span.label) {
+                label if label.is_empty() => unnamed.push(span.label),
+                label => shaded.push(Span { label, ..span }),
+            }
+        }
+        chart.events.insert(panel(&rows[0]), (shaded, moments.collect()));
     }
+    let unnamed = distinct(unnamed.into_iter()).join("; ");
+    chart.notes.extend((!unnamed.is_empty()).then(|| format!("Not shaded: {unnamed}.")));
     let lasting = distinct(lasting.iter().map(|it| it.what.as_str())).join("; ");
     chart.notes.extend(
         (!lasting.is_empty())
@@ -139,8 +150,7 @@ pub(super) fn fronts(marker: &Marker<'_>, description: &Description, chart: &mut
                     (mark.series, mark.point) =
                         (names.text(&curve.strategy), point.variant.values());
                 }
-                mark.labels.extend(is_usual.then(|| point.variant.named_values()));
-                mark.labels.push(mark.point.clone());
+                mark.label = Some(mark.point.clone()).filter(|it| !it.is_empty());
                 return true;
             }
         }
@@ -154,10 +164,14 @@ pub(super) fn fronts(marker: &Marker<'_>, description: &Description, chart: &mut
             let settings =
                 curve.points.iter().chain(&curve.real).flat_map(|it| &it.variant.settings);
             let settings = distinct(settings.map(|it| it.0.as_str())).join(", ");
-            (!settings.is_empty()).then(|| format!("{settings} of {}", names.text(&curve.strategy)))
+            (!settings.is_empty()).then(|| match curve.strategy.as_str() {
+                "" => settings,
+                strategy => format!("{settings} of {}", names.text(strategy)),
+            })
         });
         let labels = distinct(labels).join("; ");
-        chart.notes.extend((!labels.is_empty()).then(|| format!("Labels of points: {labels}.")));
+        chart.labelled_by = Some(labels).filter(|it| !it.is_empty());
+        chart.notes.extend(chart.labelled_by.iter().map(|it| format!("Labels of points: {it}.")));
     }
     let [right, upper] = metrics.each_ref().map(Metric::higher_is_better);
     chart.marks = pareto(std::mem::take(&mut chart.marks), right, upper);

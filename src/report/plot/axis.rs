@@ -51,7 +51,7 @@ impl Axis {
         let shown: Vec<f64> = values.iter().copied().filter(|value| *value > 0.0).collect();
         let (low, high) = number::spread(&shown).unwrap_or((0.1, 10.0));
         let from = step_below(low * 0.97);
-        let to = step_above(high * 1.03).max(from * 10.0);
+        let (from, to) = with_third_decade(from, step_above(high * 1.03).max(from * 10.0));
         let decades = (to * 1.001).log10().floor() - (from * 0.999).log10().floor();
         let short = (to / from).log10() < 2.2 || decades < LEAST_LABELS as f64;
         let (mut ticks, mut fine) = (Vec::new(), Vec::new());
@@ -83,7 +83,7 @@ impl Axis {
         let mut axis = Self::log(name, values);
         if values.contains(&0.0) {
             let span = axis.to / axis.from;
-            let zero = axis.from / span.powf(0.12);
+            let zero = axis.from / span.powf(0.16);
             (axis.scale, axis.from) = (Scale::LogWithZero(zero), zero / span.powf(0.05));
             axis.ticks.insert(0, (0.0, "0".to_string()));
         }
@@ -113,7 +113,11 @@ impl Axis {
         values.dedup();
         let (low, high) = number::spread(&values).unwrap_or((0.0, 1.0));
         let is_crowded = values.len() > 2 && values[(values.len() - 1) / 2] < high / 9.5;
-        if low < 0.0 || !is_crowded {
+        let is_geometric = values.len() > 2
+            && high >= 10.0 * low
+            && values.windows(2).all(|it| low > 0.0 && it[1] >= 2.0 * it[0])
+            && values[1] - low < high / 4.0;
+        if low < 0.0 || !is_crowded && !is_geometric {
             return Self::from_zero("", &values).whole_for(&values);
         }
         let mut axis = Self::log_with_zero("", &values);
@@ -130,6 +134,14 @@ impl Axis {
             }
         }
         axis
+    }
+
+    /// If a value is 0, a linear axis begins a little below it, so that it is clear of the frame.
+    pub fn clear_of_zero(mut self, values: &[f64]) -> Self {
+        if self.scale == Scale::Linear && self.from == 0.0 && values.contains(&0.0) {
+            self.from = -0.07 * self.to;
+        }
+        self
     }
 
     /// Without ticks at fractions, if no value is one.
@@ -157,7 +169,7 @@ impl Axis {
 
     /// The position of the break between 0 and the logarithmic part.
     pub fn gap(&self) -> Option<f64> {
-        matches!(self.scale, Scale::LogWithZero(_)).then(|| self.position(0.0) + 0.055)
+        matches!(self.scale, Scale::LogWithZero(_)).then(|| self.position(0.0) + 0.075)
     }
 
     /// Whether it is linear, and its labels are its values.
@@ -301,6 +313,14 @@ const LEAST_LABELS: usize = 3;
 /// What a log axis needs at least; less is easier to read on a linear one.
 const LOG_FROM_DECADES: f64 = 1.5;
 
+/// Widens a logarithmic axis by one step, if it then has three powers of ten to label.
+fn with_third_decade(from: f64, to: f64) -> (f64, f64) {
+    let decades =
+        |from: f64, to: f64| (to * 1.001).log10().floor() - (from * 0.999).log10().floor();
+    let mut ends = [(from, to), (from, to * 2.0), (from / 2.0, to)].into_iter();
+    ends.find(|it| decades(it.0, it.1) >= LEAST_LABELS as f64).unwrap_or((from, to))
+}
+
 fn log_label(value: f64) -> String {
     match value {
         value if value < 0.000_99 => format!("{value:.0e}"),
@@ -355,7 +375,8 @@ mod tests {
             Vec::from_iter(ticks.into_iter().map(|it| it.1))
         };
         assert_eq!(shown(Axis::from_zero("", &[1.0])), ["0", "0.5", "1"]);
-        assert_eq!(shown(Axis::log("", &[0.3, 40.0])), ["1", "10", "50"]);
+        assert_eq!(shown(Axis::log("", &[0.3, 40.0])), ["1", "10", "100"]);
+        assert_eq!(shown(Axis::log("", &[0.1, 3.0])), ["0.1", "1", "10"]);
     }
 
     #[test]

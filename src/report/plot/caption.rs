@@ -7,21 +7,20 @@ use super::{Kind, Whiskers};
 use crate::collect::{distinct, grouped};
 use crate::metric::{Metric, Unit};
 use crate::number;
-use crate::record::{RunInfo, Span, TrialRecord};
-use crate::tidy::{Column, Grain, Source};
+use crate::record::{BACKEND_LABEL, RunInfo, SIMULATION, Span, TrialRecord};
+use crate::tidy::{Column, Grain, Table};
 use crate::words::sentence_case;
 
 const BY_COORDINATOR: &str = "An acknowledged request counts for the node that coordinated it.";
 
 pub(super) fn write(marker: &Marker<'_>, filters: &[String], chart: &mut Chart) {
-    let is_simulated = marker.table.sources.iter().all(Source::is_simulated);
-    let backend = if is_simulated { " (simulated)" } else { "" };
+    chart.is_simulated = marker.cells.iter().all(|rows| is_simulated(marker.table, rows[0]));
     let span = marker.span().map(Span::words);
     let is_said =
         |it: &String| span.is_some() && marker.query.window.iter().any(|of| of.text == it);
     let named = filters.iter().filter(|it| !is_said(it)).chain(&span);
     let named = String::from_iter(named.map(|it| format!(", {it}")));
-    chart.title = format!("{}{named}{backend}", sentence_case(&title(marker, chart)));
+    chart.title = chart.titled(&(sentence_case(&title(marker, chart)) + &named));
     let filters = filters.join(", ");
     let mut notes = vec![statistics(marker, chart)];
     let rows = Vec::from_iter(marker.cells.iter().flat_map(|it| marker.table.counted(it)));
@@ -71,6 +70,12 @@ pub(super) fn write(marker: &Marker<'_>, filters: &[String], chart: &mut Chart) 
         notes.extend((!settings.is_empty()).then(|| format!("They differ in {settings}.")));
     }
     chart.notes.splice(0..0, distinct(notes.into_iter()));
+}
+
+fn is_simulated(table: &Table<'_>, row: usize) -> bool {
+    let record = &table.records[row];
+    let own = record.trial.cell.labels.get(BACKEND_LABEL);
+    own.map_or_else(|| table.sources[record.source].is_simulated(), |it| it == SIMULATION)
 }
 
 /// What a reader must know before trusting the figure. `rows` are the trials that count.

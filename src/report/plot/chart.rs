@@ -47,8 +47,8 @@ pub(super) struct Mark {
     pub metric: usize,
     /// Its category, or its setting if x is a metric.
     pub point: String,
-    /// Texts that may stand beside its marker, the best first.
-    pub labels: Vec<String>,
+    /// What may stand beside its marker.
+    pub label: Option<String>,
     /// Orders the categories.
     pub rank: Vec<Option<usize>>,
     pub x: Option<Reading>,
@@ -104,6 +104,8 @@ pub(super) enum Spacing {
 pub(super) struct Chart {
     pub kind: Kind,
     pub title: String,
+    /// Whether all its values come from simulation, which every title must say.
+    pub is_simulated: bool,
     pub x: Dimension,
     pub spacing: Spacing,
     pub y: Vec<Dimension>,
@@ -135,6 +137,15 @@ impl Chart {
     /// Whether its series are dense curves, which have bands instead of markers and whiskers.
     pub fn is_dense(&self) -> bool {
         matches!(self.kind, Kind::Cdf | Kind::Timeline)
+    }
+
+    /// A title with its note on simulation. An empty one stays empty.
+    pub fn titled(&self, title: &str) -> String {
+        const NOTE: &str = " (simulated)";
+        match self.is_simulated && !title.is_empty() {
+            true => format!("{}{NOTE}", title.trim_end_matches(NOTE)),
+            false => title.into(),
+        }
     }
 
     /// The plotted numbers.

@@ -15,6 +15,7 @@ use crate::tidy::choices::same_choice;
 use crate::tidy::seconds::OFFERED;
 use crate::tidy::{Setting, Table};
 use crate::verdict::Question;
+use crate::verdict::capacity::offered;
 use crate::words::sentence_case;
 
 /// The most figures of one kind.
@@ -86,10 +87,6 @@ impl Defaults<'_> {
         loads.filter(|it| !axes.contains(&it.name.as_str())).collect()
     }
 
-    fn titled(&self, title: String) -> Option<String> {
-        Some(title + if self.table.sources[0].is_simulated() { " (simulated)" } else { "" })
-    }
-
     fn main(&self, summary: &Summary) -> Vec<Description> {
         let overview = summary.overview();
         let mut metrics = overview.metrics.clone();
@@ -119,18 +116,39 @@ impl Defaults<'_> {
         all
     }
 
-    /// The latencies that limit a capacity, or else the tails, at every rate that a search tried.
+    /// The latencies that limit a capacity, or else the tails, at the rates that a search tried.
     fn latency_curve(&self, shown: &[Metric]) -> Description {
         let limited = self.run.info.stated_limits().into_iter().map(|it| it.metric);
         let mut y = distinct(limited.filter(|it| it.whole().timing().is_some()));
         if y.is_empty() {
             y.extend(shown.iter().filter(|it| matches!(it.percentile(), Some((_, 99.0)))).cloned());
         }
+        let panels = names(&self.loads_but(&[]));
         Description {
             x: Some("offered_per_s".into()),
-            panels: names(&self.loads_but(&[])),
+            filters: Vec::from_iter(
+                self.saturating_rate().map(|it| format!("offered_per_s<={it}")),
+            ),
+            title: Some("Latency by offered rate".into()),
+            // The rates crowd near a capacity, so they get the whole width.
+            columns: panels.is_empty().then_some(1),
+            panels,
             ..named("latency-curve", y.iter().map(Metric::name))
         }
+    }
+
+    /// The lowest rate by which every curve has had a saturated trial, if a higher one was tried.
+    fn saturating_rate(&self) -> Option<f64> {
+        let curve = |trial: &&TrialRecord| {
+            let cell = &trial.cell;
+            (cell.workload.clone(), cell.labels.clone(), [cell.n, cell.r, cell.w])
+        };
+        let lowest = |trials: Vec<&TrialRecord>| {
+            let saturated = trials.into_iter().filter(|it| it.saturated);
+            saturated.map(offered).fold(f64::INFINITY, f64::min)
+        };
+        let rate = grouped(&self.run.trials, curve).into_iter().map(lowest).fold(0.0, f64::max);
+        self.run.trials.iter().any(|it| offered(it) > rate).then_some(rate)
     }
 
     /// Lines over the longest numeric sweep, or else a row for each choice.
@@ -177,7 +195,7 @@ impl Defaults<'_> {
                 all.extend(is_swept.then(|| Description {
                     x: Some(x.into()),
                     filters: vec![format!("workload={workload}")],
-                    title: self.titled(format!("Latency {words}, {workload}")),
+                    title: Some(format!("Latency {words}, {workload}")),
                     ..named(&format!("latency-by-{name}-{workload}"), y)
                 }));
             }
@@ -194,7 +212,7 @@ impl Defaults<'_> {
                 x: Some("after_ms".into()),
                 x_scale: Some(Scale::Log),
                 panels: backends,
-                title: self.titled("Write visibility".into()),
+                title: Some("Write visibility".into()),
                 ..named("visibility", ["fresh"])
             },
         ];
@@ -233,7 +251,7 @@ impl Defaults<'_> {
                     kind: Some(Kind::Tail),
                     panels: names(&self.loads_but(&["workload"])),
                     filters: vec![format!("workload={workload}")],
-                    title: self.titled(format!("{capital} latency by percentile, {workload}")),
+                    title: Some(format!("{capital} latency by percentile, {workload}")),
                     ..named(&format!("latency-percentiles-{workload}-{kind}"), [kind])
                 }
             }));
@@ -245,7 +263,7 @@ impl Defaults<'_> {
     fn nodes(&self) -> Vec<Description> {
         let is_partitioned = self.run.trials.iter().any(|it| it.by_node.len() > it.cell.n as usize);
         let (kind, x) = (Some(Kind::Line), Some("node_rank".into()));
-        let title = self.titled("Requests per node".into());
+        let title = Some("Requests per node".into());
         let figure = Description { kind, x, title, ..named("nodes", ["relative_load"]) };
         Vec::from_iter(is_partitioned.then_some(figure))
     }
@@ -309,7 +327,7 @@ impl Defaults<'_> {
                 kind: Some(Kind::Timeline),
                 by: vec![METRIC.into()],
                 filters: vec![format!("trial={id}")],
-                title: self.titled(format!("Trial {id}: {line}, {workload}, {load}")),
+                title: Some(format!("Trial {id}: {line}, {workload}, {load}")),
                 ..named(&format!("timeline-{workload}-{short}{suffix}"), y)
             };
             Wanted { description, on_page: part == 0 }

@@ -183,9 +183,8 @@ fn draw_sample(page: &mut Drawing, sample: Sample, (x, y): (f64, f64), width: f6
             style::marker(page, LineStyle { colour: style::INK, ..style::line(0) }, middle, false);
         }
         Sample::Expected => {
-            let black = LineStyle { colour: style::INK, ..style::line(0) };
-            page.dashed(ends, black.colour, 1.4, style::DOTS);
-            style::ring(page, black, middle);
+            style::halo(page, style::INK, middle);
+            page.dashed(ends, style::INK, 1.4, style::DOTS);
         }
         Sample::Area(fill) => fill.draw(page, (x, y - 7.0), (x + width, y + 7.0)),
         Sample::Marker(style) => style::marker(page, style, middle, false),

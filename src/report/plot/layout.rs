@@ -19,6 +19,8 @@ const MOST_PANELS: usize = 24;
 const MOST_ROWS: usize = 120;
 /// On a linear axis, a target below this share of the highest value would lie on the other axis.
 const NEAR_AXIS: f64 = 0.03;
+/// On a linear axis, a marker below this share of the highest value would touch those at 0.
+const NEAR_ZERO: f64 = 0.08;
 
 struct Layout<'a> {
     chart: &'a Chart,
@@ -62,6 +64,7 @@ pub(super) fn figure(chart: &Chart, description: &Description) -> Result<Figure,
         _ if layout.painter.has_rows => key.height().max((TICK_LINE + 3.0) * rows as f64).max(32.0),
         1 => (room * 0.6).clamp(130.0, 200.0),
         _ if chart.kind == Kind::Tradeoff => 160.0,
+        2 if chart.kind == Kind::Line && columns == 1 => 160.0,
         _ => 115.0,
     };
     let mut notes = chart.notes.clone();
@@ -69,7 +72,7 @@ pub(super) fn figure(chart: &Chart, description: &Description) -> Result<Figure,
     if panels.iter().any(|it| is_log(&it.x) || is_log(&it.y)) {
         notes.push("Axes with minor ticks are logarithmic.".into());
     }
-    let title = description.title.clone().unwrap_or_else(|| chart.title.clone());
+    let title = chart.titled(description.title.as_ref().unwrap_or(&chart.title));
     let legend = layout.painter.legend();
     let figure =
         Figure { title, width, panels, columns, fills_last_row, panel_height, legend, notes };
@@ -201,8 +204,33 @@ impl Layout<'_> {
         is_wide(metrics) || all.any(|it| it.1.header.unit == Unit::Milliseconds && is_wide(&[it.0]))
     }
 
+    /// The values of the axis. Logarithmic latencies all have one range.
+    fn shared_values(&self, metrics: &[usize]) -> Vec<f64> {
+        let (y, mut values) = (&self.chart.y, self.values(metrics));
+        let is_latency = |it: &usize| y[*it].header.unit == Unit::Milliseconds;
+        let is_log = match self.wishes(false).scale {
+            Some(scale) => scale == Scale::Log,
+            None => self.chart.kind != Kind::Bars && self.has_wide_latencies(metrics),
+        };
+        if is_log && is_latency(&metrics[0]) && values.iter().all(|it| *it > 0.0) {
+            let all = self.values(&Vec::from_iter((0..y.len()).filter(is_latency)));
+            values.extend(all.into_iter().filter(|it| *it > 0.0));
+        }
+        values
+    }
+
+    /// Whether a small share would pass for one of the zeros. Rows have their numbers instead.
+    fn hides_share(&self, metrics: &[usize], high: f64) -> bool {
+        let own = self.chart.marks.iter().filter(|it| metrics.contains(&it.metric));
+        let shares = Vec::from_iter(own.filter_map(|it| Some(it.y?.value)));
+        self.chart.kind == Kind::Line
+            && shares.contains(&0.0)
+            && shares.iter().all(|it| *it >= 0.0)
+            && shares.iter().any(|it| 0.0 < *it && *it < NEAR_ZERO * high)
+    }
+
     fn value_axis(&self, metrics: &[usize]) -> Result<Axis, PlotError> {
-        let (chart, wishes, values) = (self.chart, self.wishes(false), self.values(metrics));
+        let (chart, wishes, values) = (self.chart, self.wishes(false), self.shared_values(metrics));
         let header = &chart.y[metrics[0]].header;
         let (low, high) = number::spread(&values).unwrap_or_default();
         let mut targets = metrics.iter().flat_map(|it| &chart.y[*it].targets);
@@ -212,6 +240,11 @@ impl Layout<'_> {
             (Kind::Tradeoff, _) => Axis::around("", &values),
             (Kind::Bars, _) => Axis::from_zero("", &values),
             _ if hides_target => Axis::log_with_zero("", &values),
+            (_, Unit::Share)
+                if chart.spacing == Spacing::Settings && self.hides_share(metrics, high) =>
+            {
+                Axis::log_with_zero("", &values)
+            }
             (_, Unit::OperationsPerSecond | Unit::Share) => Axis::from_zero("", &values),
             (_, Unit::Milliseconds) if low > 0.0 && self.has_wide_latencies(metrics) => {
                 Axis::log("", &values)
@@ -225,7 +258,10 @@ impl Layout<'_> {
             (_, Unit::OperationsPerSecond) => "operations/s",
             (_, unit) => &unit.shown(),
         };
-        Ok(Axis { name: wishes.label.unwrap_or(name).into(), ..wishes.axis(&values, usual)? })
+        let axis =
+            Axis { name: wishes.label.unwrap_or(name).into(), ..wishes.axis(&values, usual)? };
+        let has_bars = matches!(chart.kind, Kind::Bars | Kind::Ledger);
+        Ok(if has_bars { axis } else { axis.clear_of_zero(&values) })
     }
 
     fn panel(&self, marks: &[&Mark], metrics: &[usize], key: &Axis, value: &Axis) -> Panel {

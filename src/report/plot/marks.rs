@@ -131,16 +131,17 @@ impl Marker<'_> {
     }
 
     /// See [`Chart::families`]. A series that the description asks for keeps one colour, even if
-    /// another setting splits it.
+    /// another setting or the overlaid metrics split it.
     fn families(&self) -> Vec<String> {
-        let Query { by, asked_by, overlays_metrics, by_node, .. } = &self.query;
-        if !(1..by.len()).contains(asked_by) || *overlays_metrics || *by_node {
+        let Query { by, asked_by, y, overlays_metrics, by_node, .. } = &self.query;
+        let metrics = if *overlays_metrics { y.len() } else { 1 };
+        if *asked_by == 0 || *asked_by == by.len() && metrics == 1 || *by_node {
             return Vec::new();
         }
         let rows = (0..self.table.records.len()).map(|row| (Setting::key(by, row), row));
         let none = BTreeMap::new();
-        let family = |row| Names::new(&none).of(&by[..*asked_by], row);
-        BTreeMap::from_iter(rows).into_values().map(family).collect()
+        let family = |row| vec![Names::new(&none).of(&by[..*asked_by], row); metrics];
+        BTreeMap::from_iter(rows).into_values().flat_map(family).collect()
     }
 
     /// The setting that grows along a line over a metric. No axis shows it, so its marks do.
@@ -213,7 +214,7 @@ impl Marker<'_> {
             panel: self.names.of(panels, row),
             point: number
                 .map_or_else(|| self.names.of(along, row), |it| self.names.text(&it.to_string())),
-            labels: Vec::from_iter(self.label(row)),
+            label: self.label(row),
             rank: Setting::key(along, row),
             x: number.map(Reading::exact),
             hollow: (2 * troubled >= group.trials.len())

@@ -15,7 +15,7 @@
 //! * A strategy has one colour and one marker. Markers and dashes identify it in greyscale, and the
 //!   colours suit colour-blind readers (Okabe and Ito, "Color Universal Design", 2008).
 //! * A form has one meaning in all figures. Hollow: read the value with care. Crossed: disturbed.
-//!   Boxed: from real processes, among simulated values. Ringed: predicted.
+//!   Boxed: from real processes, among simulated values. Pale disc: predicted.
 //! * SVG text uses the viewer's fonts. PNG and PDF use an embedded font with Latin letters and some
 //!   symbols; any other character gives a warning.
 
@@ -33,6 +33,7 @@ mod figure;
 mod filter;
 mod folder;
 mod hatch;
+mod labels;
 mod layout;
 mod marks;
 mod names;
@@ -46,6 +47,7 @@ mod series;
 mod style;
 #[cfg(test)]
 mod tests;
+mod values;
 mod wrap;
 
 pub use description::{Description, Kind, Scale, Whiskers};

@@ -4,7 +4,7 @@ use super::axis::{Axis, TICK_LINE, TICK_SIZE};
 use super::drawing::{Anchor, Drawing, Point, Text};
 use super::hatch::Fill;
 use super::style::{self, LineStyle};
-use super::wrap;
+use super::{labels, values, wrap};
 
 /// A point of a line, in the units of the axes.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -34,7 +34,7 @@ pub(super) struct Series {
     pub points: Vec<DataPoint>,
     /// 0 draws the markers without a line.
     pub width: f64,
-    /// What a formula predicts: drawn as a fine dotted line with rings instead of markers.
+    /// What a formula predicts: drawn as a fine dotted line with pale discs as markers.
     pub expected: bool,
     /// The spreads are drawn as a band instead of whiskers.
     pub banded: bool,
@@ -88,8 +88,7 @@ pub(super) struct Panel {
     pub limits: Vec<Limit>,
     /// Targets on the x axis, drawn as vertical lines.
     pub x_limits: Vec<f64>,
-    /// Texts beside points, such as their settings. The first that has room is drawn.
-    pub labels: Vec<(Point, Vec<String>)>,
+    pub labels: Vec<labels::Label>,
     /// Each row has several marks, so the grid runs between the rows and not through them.
     pub groups_rows: bool,
     /// A column of numbers to the right of the frame, each at its y.
@@ -116,7 +115,7 @@ pub(super) struct Frame {
 
 const NAME_SIZE: f64 = 12.0;
 const HEADING_LINE: f64 = 14.0;
-const LABEL_SIZE: f64 = 11.0;
+pub(super) const LABEL_SIZE: f64 = 11.0;
 /// What a label at the end of an axis keeps from the page's edge.
 const EDGE: f64 = 4.0;
 
@@ -165,14 +164,19 @@ impl Panel {
     pub fn left_margin(&self, height: f64) -> f64 {
         let labels = self.y.ticks.iter().flat_map(|it| it.1.lines());
         let name = name_lines(&self.y, height).len() as f64 * (HEADING_LINE + 3.0);
-        if self.show_y { labels.map(tick_width).fold(0.0, f64::max) + 7.0 + name } else { 8.0 }
+        if self.show_y {
+            return labels.map(tick_width).fold(0.0, f64::max) + 7.0 + name;
+        }
+        // Half of the first label on x lies in this margin.
+        let first = self.x.ticks.first().filter(|it| self.x.position(it.0) < 0.1);
+        first.map_or(0.0, |it| tick_width(&it.1) / 2.0).max(8.0)
     }
 
     /// Pixels right of the frame, for the column of values or half of the last label.
     pub fn right_margin(&self) -> f64 {
         let last = self.x.ticks.last().filter(|it| self.x.position(it.0) > 0.9);
         let overhang = last.map_or(0.0, |it| tick_width(&it.1) / 2.0 - EDGE);
-        self.values.iter().map(|it| tick_width(&it.1) + 6.0).fold(overhang.max(0.0), f64::max)
+        values::width(&self.values).max(overhang)
     }
 
     /// Pixels above a frame of this width that the heading takes.
@@ -223,9 +227,10 @@ impl Panel {
         for series in &self.series {
             draw_line(page, series, &at);
         }
+        self.draw_breaks(page, frame);
         // Markers come last: a label may be hidden by data, but not data by a label.
         self.draw_events(page, frame);
-        self.label_points(page, frame);
+        labels::draw(self, page, frame);
         self.limits.iter().for_each(|limit| self.draw_limit(page, frame, limit));
         self.draw_markers(page, frame);
         if self.bars.is_empty() && self.series.iter().all(|series| series.points.is_empty()) {
@@ -236,82 +241,46 @@ impl Panel {
         }
     }
 
+    /// Larger markers come first, so that none hides a smaller one.
     fn draw_markers(&self, page: &mut Drawing, frame: Frame) {
         let markers = self.series.iter().flat_map(|series| {
             let marked = series.points.iter().filter(|point| point.marker);
             marked.map(move |point| (series, point, self.place(frame, point.x, point.y)))
         });
-        for pile in crate::collect::grouped(markers, |(.., at)| (at.0 as i64, at.1 as i64)) {
+        let (expected, found): (Vec<_>, Vec<_>) = markers.partition(|it| it.0.expected);
+        expected.iter().for_each(|it| style::halo(page, it.0.style.colour, it.2));
+        let mut sized = Vec::new();
+        for pile in crate::collect::grouped(found, |(.., at)| (at.0 as i64, at.1 as i64)) {
             for (index, &(series, point, at)) in pile.iter().enumerate() {
-                if point.disturbed {
-                    style::cross(page, series.style.colour, at);
-                }
-                if point.boxed {
-                    style::frame(page, at);
-                }
-                let above =
-                    pile[index..].iter().filter(|it| !it.0.expected && it.0.style != series.style);
-                match series.expected {
-                    true => style::ring(page, series.style, at),
-                    false => {
-                        style::marker_behind(page, series.style, at, point.hollow, above.count())
-                    }
-                }
+                let above = pile[index..].iter().filter(|it| it.0.style != series.style);
+                sized.push((above.count(), series.style, point, at));
             }
+        }
+        sized.sort_by_key(|it| std::cmp::Reverse(it.0));
+        for (above, style, point, at) in sized {
+            if point.disturbed {
+                style::cross(page, style.colour, at);
+            }
+            if point.boxed {
+                style::frame(page, at);
+            }
+            style::marker_behind(page, style, at, point.hollow, above);
         }
     }
 
-    /// Places along the drawn lines, a few pixels apart.
-    fn along_lines(&self, frame: Frame) -> Vec<Point> {
-        let lines = self.series.iter().filter(|it| it.width > 0.0);
-        let steps = lines.flat_map(|it| it.points.windows(2)).flat_map(|pair| {
-            let [from, to] = [pair[0], pair[1]].map(|it| self.place(frame, it.x, it.y));
-            let count = ((to.0 - from.0).hypot(to.1 - from.1) / 4.0).max(1.0);
-            let shares = (0..count as u32).map(move |it| f64::from(it) / count);
-            shares.map(move |it| (from.0 + it * (to.0 - from.0), from.1 + it * (to.1 - from.1)))
-        });
-        steps.collect()
-    }
-
-    /// Puts each label at a free corner of its point, if possible away from lines and from other
-    /// points. A label without room is left out.
-    fn label_points(&self, page: &mut Drawing, frame: Frame) {
-        const SIDES: [Point; 6] =
-            [(1.0, 9.0), (-1.0, -9.0), (1.0, -9.0), (-1.0, 9.0), (0.0, -13.0), (0.0, 13.0)];
-        if self.labels.is_empty() {
-            return;
-        }
-        let points = self.series.iter().flat_map(|series| &series.points);
-        let points = Vec::from_iter(points.map(|it| self.place(frame, it.x, it.y)));
-        let lines = self.along_lines(frame);
-        // The centre and half the width of each marker and label.
-        let mut taken = Vec::from_iter(points.iter().map(|it| (*it, 5.0)));
-        for ((x, y), labels) in &self.labels {
-            let own = self.place(frame, *x, *y);
-            let placed = |label: &String| {
-                let text = Text::new(label, own, LABEL_SIZE, style::INK);
-                let half = text.width() / 2.0 + 2.0;
-                let is_near = |at: &Point, other: &Point, (wide, high): Point| {
-                    (at.0 - other.0).abs() <= half + wide && (at.1 - other.1).abs() <= high
-                };
-                let is_free = |at: &Point| {
-                    (frame.left + half..frame.right - half).contains(&at.0)
-                        && (frame.top + 4.0..frame.bottom - 6.0).contains(&at.1)
-                        && !taken.iter().any(|it| is_near(at, &it.0, (it.1, LABEL_SIZE)))
-                };
-                let flaws = |at: &Point| {
-                    let mut others = points.iter().filter(|it| **it != own);
-                    let hides_line = lines.iter().any(|it| is_near(at, it, (0.0, 6.0)));
-                    (others.any(|it| is_near(at, it, (18.0, LABEL_SIZE))), hides_line)
-                };
-                let corners = SIDES.map(|it| (own.0 + it.0 * (half + 5.1), own.1 + it.1));
-                let at = corners.into_iter().filter(is_free).min_by_key(flaws)?;
-                Some((Text { at, ..text }, half))
-            };
-            if let Some((text, half)) = labels.iter().filter(|it| !it.is_empty()).find_map(placed) {
-                taken.push((text.at, half));
-                labelled(page, text.anchored(Anchor::Middle));
-            }
+    /// Cuts the axis, the grid and the lines where 0 is set apart from a logarithmic scale.
+    fn draw_breaks(&self, page: &mut Drawing, frame: Frame) {
+        let Frame { left, top, right, bottom, .. } = frame;
+        let on_x = self.x.gap().map(|at| left + at * (right - left));
+        let on_y = self.y.gap().map(|at| bottom - at * (bottom - top));
+        let (on_x, on_y) =
+            (on_x.map(|x| [(x, bottom), (x, top)]), on_y.map(|y| [(left, y), (right, y)]));
+        for ends @ [(x, y), _] in on_x.into_iter().chain(on_y) {
+            let slash = |by: f64| vec![(x + by - 3.0, y + by + 3.0), (x + by + 3.0, y + by - 3.0)];
+            page.line(ends.to_vec(), style::PAPER, 4.0);
+            page.line(slash(0.0), style::PAPER, 3.0);
+            page.line(slash(-1.2), style::INK, 1.0);
+            page.line(slash(1.2), style::INK, 1.0);
         }
     }
 
@@ -323,7 +292,7 @@ impl Panel {
         self.y.spaced(frame.bottom - frame.top, |_| TICK_LINE)
     }
 
-    fn place(&self, frame: Frame, x: f64, y: f64) -> Point {
+    pub fn place(&self, frame: Frame, x: f64, y: f64) -> Point {
         let across = self.x.position(x).clamp(0.0, 1.0);
         let up = self.y.position(y).clamp(0.0, 1.0);
         (
@@ -356,15 +325,6 @@ impl Panel {
         let corner = (frame.left, frame.bottom);
         let axes = vec![(frame.left, frame.top), corner, (frame.right, frame.bottom)];
         page.line(axes, style::INK, 1.0);
-        let on_x = self.x.gap().map(|at| (frame.left + at * (frame.right - frame.left), corner.1));
-        let on_y =
-            self.y.gap().map(|at| (corner.0, frame.bottom - at * (frame.bottom - frame.top)));
-        for (x, y) in on_x.into_iter().chain(on_y) {
-            let slash = |by: f64| vec![(x + by - 3.0, y + by + 3.0), (x + by + 3.0, y + by - 3.0)];
-            page.line(slash(0.0), style::PAPER, 3.0);
-            page.line(slash(-1.2), style::INK, 1.0);
-            page.line(slash(1.2), style::INK, 1.0);
-        }
     }
 
     fn draw_labels(&self, page: &mut Drawing, frame: Frame) {
@@ -373,11 +333,8 @@ impl Panel {
             let y = frame.top - 10.0 - HEADING_LINE * (above + self.event_names().len()) as f64;
             page.text(Text::new(line, (frame.left, y), NAME_SIZE, style::INK).bold());
         }
-        let right = frame.right + self.right_margin();
-        for (y, value) in &self.values {
-            let at = (right, self.place(frame, self.x.from, *y).1);
-            page.text(Text::new(value, at, TICK_SIZE, style::INK).anchored(Anchor::End));
-        }
+        let level = |it: &(f64, String)| (self.place(frame, self.x.from, it.0).1, it.1.clone());
+        values::draw(page, frame, &Vec::from_iter(self.values.iter().map(level)));
         if self.show_y {
             self.label_y(page, frame);
         }
@@ -463,7 +420,7 @@ impl Panel {
     }
 }
 
-fn tick_width(label: &str) -> f64 {
+pub(super) fn tick_width(label: &str) -> f64 {
     Text::new(label, (0.0, 0.0), TICK_SIZE, style::INK).width()
 }
 
@@ -473,7 +430,7 @@ fn name_lines(axis: &Axis, length: f64) -> Vec<String> {
 }
 
 /// A text on a patch of paper, so that lines behind it do not strike it out.
-fn labelled(page: &mut Drawing, text: Text) {
+pub(super) fn labelled(page: &mut Drawing, text: Text) {
     let width = text.width();
     let (x, y) = text.at;
     let left = match text.anchor {

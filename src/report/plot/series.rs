@@ -1,8 +1,9 @@
 //! Turns marks into the lines, markers and bars of a panel, and names them in the legend.
 
-use super::chart::{Chart, Mark, REAL, Spacing};
+use super::chart::{Chart, Dimension, Mark, REAL, Spacing};
 use super::figure::{Entry, Sample};
 use super::hatch::Fill;
+use super::labels::Label;
 use super::panel::{Bar, DataPoint, Panel, Series};
 use super::style::{self, LineStyle};
 use super::{Kind, palette};
@@ -19,6 +20,36 @@ const FILLED: f64 = 0.84;
 const PER_LABEL: f64 = 30.0;
 const NO_BAR: &str = "n/a";
 
+/// The points that have a label.
+#[derive(Clone, Copy, PartialEq)]
+enum Labelled {
+    All,
+    /// The first and the last of each line.
+    Ends,
+    None,
+}
+
+impl Labelled {
+    /// As many as a panel of this width has room for.
+    fn fitting(chart: &Chart, room: f64) -> Self {
+        let labelled = chart.marks.iter().filter(|it| it.y.is_some() && it.label.is_some());
+        let panel = |it: &&Mark| (it.panel.clone(), (!chart.overlays_metrics).then_some(it.metric));
+        let panels = grouped(labelled, panel);
+        let fits = |each: usize| {
+            panels.iter().all(|marks| {
+                let lines = grouped(marks, |it| it.series.clone());
+                lines.iter().map(|it| it.len().min(each)).sum::<usize>() as f64 * PER_LABEL <= room
+            })
+        };
+        match chart.kind {
+            _ if panels.is_empty() => Self::None,
+            _ if fits(usize::MAX) => Self::All,
+            Kind::Line if fits(2) => Self::Ends,
+            _ => Self::None,
+        }
+    }
+}
+
 pub(super) struct Painter<'a> {
     chart: &'a Chart,
     /// The series that have marks, in the order of the legend.
@@ -26,7 +57,7 @@ pub(super) struct Painter<'a> {
     /// Empty if x is a number.
     pub categories: Vec<&'a str>,
     pub has_rows: bool,
-    has_labels: bool,
+    labelled: Labelled,
     /// Crosses on most points would hide them and single out none, so the legend counts them.
     has_crosses: bool,
     places: HashMap<&'a str, usize>,
@@ -51,12 +82,9 @@ impl<'a> Painter<'a> {
         let (places, styles) =
             (categories.iter().copied().zip(0..).collect(), names().zip(styles).collect());
         let drawn = || chart.marks.iter().filter(|it| it.y.is_some());
-        let labelled = drawn().filter(|it| !it.labels.is_empty());
-        let panel = |it: &&Mark| (it.panel.clone(), (!chart.overlays_metrics).then_some(it.metric));
-        let most = grouped(labelled, panel).iter().map(Vec::len).max();
-        let has_labels = most.is_some_and(|it| it as f64 * PER_LABEL <= room);
+        let labelled = Labelled::fitting(chart, room);
         let has_crosses = 2 * drawn().filter(|it| it.is_disturbed).count() <= drawn().count();
-        Self { chart, series, categories, has_rows: false, has_labels, has_crosses, places, styles }
+        Self { chart, series, categories, has_rows: false, labelled, has_crosses, places, styles }
     }
 
     fn has_bars(&self) -> bool {
@@ -140,10 +168,6 @@ impl<'a> Painter<'a> {
 
     pub fn paint(&self, panel: &mut Panel, marks: Vec<&Mark>, metrics: &[usize]) {
         let kind = self.chart.kind;
-        if self.has_labels {
-            let label = |it: &&Mark| Some(((it.x?.value, it.y?.value), it.labels.clone()));
-            panel.labels = marks.iter().filter_map(label).collect();
-        }
         panel.groups_rows = self.has_rows && self.slots() > 1;
         if kind == Kind::Bars {
             self.label_bars(panel, &marks, metrics);
@@ -159,6 +183,7 @@ impl<'a> Painter<'a> {
         lines.sort_by_key(|line| self.series.iter().position(|it| *it == line[0].series));
         for line in lines {
             let style = self.style(&name(line[0]));
+            panel.labels.extend(self.labels(&line, style));
             match self.has_bars() {
                 true => self.bars(panel, &line, style),
                 false => self.line(panel, &line, style),
@@ -172,6 +197,19 @@ impl<'a> Painter<'a> {
                 .push(Series { expected: true, ..Series::new(style, predicted.collect(), width) });
         }
         panel.series.retain(|it| !it.points.is_empty());
+    }
+
+    fn labels(&self, line: &[&Mark], LineStyle { colour, .. }: LineStyle) -> Vec<Label> {
+        let label = |it: &&Mark| {
+            Some(Label { at: (it.x?.value, it.y?.value), text: it.label.clone()?, colour })
+        };
+        let mut all = Vec::from_iter(line.iter().filter_map(label));
+        match self.labelled {
+            Labelled::Ends if all.len() > 2 => drop(all.drain(1..all.len() - 1)),
+            Labelled::None => all.clear(),
+            _ => {}
+        }
+        all
     }
 
     fn line(&self, panel: &mut Panel, marks: &[&Mark], style: LineStyle) {
@@ -245,7 +283,7 @@ impl<'a> Painter<'a> {
         let drawn = || self.chart.marks.iter().filter(|it| it.y.is_some());
         let caveats = distinct(drawn().flat_map(Mark::caveats)).join(", or ");
         let (all, disturbed) = (drawn().count(), drawn().filter(|it| it.is_disturbed).count());
-        let labels = self.chart.labelled_by.as_ref().filter(|_| self.has_labels);
+        let labels = self.chart.labelled_by.as_ref().filter(|_| self.labelled != Labelled::None);
         let keys = [
             drawn()
                 .any(|it| it.is_real)
@@ -269,7 +307,7 @@ fn has_line<'a>(marks: impl Iterator<Item = &'a Mark>) -> bool {
     grouped(joined, |it| (it.panel.clone(), it.metric)).iter().any(|it| it.len() > 1)
 }
 
-/// An entry for each value of a target. If there are several, each names its metrics.
+/// One entry, unless the targets of one panel must be told apart.
 fn targets(chart: &Chart) -> Vec<String> {
     let all = chart.y.iter().chain([&chart.x]).flat_map(|of| {
         of.targets.iter().map(move |(value, at)| {
@@ -279,6 +317,12 @@ fn targets(chart: &Chart) -> Vec<String> {
         })
     });
     let values = grouped(all, |it| it.0.clone());
+    let is_single = |it: &Dimension| it.targets.len() <= 1;
+    let has_one_each =
+        !chart.overlays_metrics && chart.x.targets.is_empty() && chart.y.iter().all(is_single);
+    if values.len() > 1 && has_one_each {
+        return vec!["target".into()];
+    }
     let entry = |it: &Vec<(String, String)>| match values.len() {
         1 => format!("target ({})", it[0].0),
         _ => format!("target for {} ({})", list(distinct(it.iter().map(|it| &it.1))), it[0].0),

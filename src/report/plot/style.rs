@@ -5,6 +5,7 @@ use super::drawing::{Colour, Dash, Drawing, Point};
 pub(super) const INK: Colour = (0x22, 0x22, 0x22);
 pub(super) const QUIET: Colour = (0x66, 0x66, 0x66);
 pub(super) const GRID: Colour = (0xdd, 0xdd, 0xdd);
+pub(super) const SHADE: Colour = (0xf1, 0xf1, 0xf1);
 pub(super) const PAPER: Colour = (0xff, 0xff, 0xff);
 pub(super) const FAULT: Colour = (0xfb, 0xf0, 0xd9);
 
@@ -99,11 +100,15 @@ pub(super) fn frame(drawing: &mut Drawing, at: Point) {
     drawing.line(corners, INK, 0.9);
 }
 
-/// Draws a ring that a marker fits into: a value that a formula predicts.
-pub(super) fn ring(drawing: &mut Drawing, style: LineStyle, at: Point) {
-    let mut circle = outline(Marker::Circle, at, 7.0);
-    circle.extend(circle.first().copied());
-    drawing.line(circle, style.colour, 1.3);
+/// Draws a pale disc that a marker fits on: a value that a formula predicts.
+pub(super) fn halo(drawing: &mut Drawing, colour: Colour, at: Point) {
+    drawing.area(outline(Marker::Circle, at, 9.5), colour, 0.22);
+}
+
+/// A colour of the palette, dark enough for small text.
+pub(super) fn darker((red, green, blue): Colour) -> Colour {
+    let dim = |part: u8| part - part / 4;
+    (dim(red), dim(green), dim(blue))
 }
 
 fn outline(marker: Marker, (x, y): Point, radius: f64) -> Vec<Point> {

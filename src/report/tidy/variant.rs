@@ -20,11 +20,6 @@ impl Variant {
     pub fn values(&self) -> String {
         self.settings.iter().map(|(_, value)| value.as_str()).collect::<Vec<_>>().join(", ")
     }
-
-    /// The same with their names: `level_ratio 4`.
-    pub fn named_values(&self) -> String {
-        Vec::from_iter(self.settings.iter().map(|it| format!("{} {}", it.0, it.1))).join(", ")
-    }
 }
 
 /// Knows what differs between the choices of a run.

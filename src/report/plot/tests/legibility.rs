@@ -37,10 +37,12 @@ fn metrics_with_one_target_share_an_axis_and_latencies_a_scale() {
 }
 
 #[test]
-fn different_targets_are_named_and_none_lies_on_the_axis() {
+fn the_targets_of_one_panel_are_named_and_none_lies_on_the_axis() {
     let mut run = quorums(&[500.0]);
     let figure = figure_of(&run, "{}", "{y: [read.p50, write.p50]}");
-    assert_eq!(legend(&figure), ["target for read p50 (1 ms)", "target for write p50 (5 ms)"]);
+    assert_eq!(legend(&figure), ["target"]);
+    let figure = figure_of(&run, "{}", "{y: [read.p50, write.p50], by: metric}");
+    assert_eq!(legend(&figure)[2..], ["target for read p50 (1 ms)", "target for write p50 (5 ms)"]);
     run.info.expect = serde_yaml::from_str("failed < 0.01%").unwrap();
     run.trials[..3].iter_mut().for_each(|it| it.operations[0].outcomes.failed = 100);
     let panel = &figure_of(&run, "{}", "{y: failed}").panels[0];
@@ -62,7 +64,7 @@ fn a_split_series_keeps_its_colour_and_each_point_names_its_load() {
     let styles = Vec::from_iter(panel.series.iter().map(|it| it.style));
     assert!(styles[0].colour == styles[1].colour && styles[0].marker != styles[1].marker);
     assert!(styles[2].colour == styles[3].colour && styles[0].colour != styles[2].colour);
-    let labels = BTreeSet::from_iter(panel.labels.iter().map(|it| it.1[0].as_str()));
+    let labels = BTreeSet::from_iter(panel.labels.iter().map(|it| it.text.as_str()));
     assert_eq!(labels, ["4", "16", "64", "50/s"].into());
     let lines = figure.legend.iter().filter(|it| matches!(it.1, Sample::Line(_)));
     assert_eq!(Vec::from_iter(lines.map(|it| &it.0)), ["R=1 W=1, closed", "R=3 W=3, closed"]);
@@ -95,7 +97,9 @@ fn a_trade_off_names_its_settings_and_boxes_real_points() {
     let points = Vec::from_iter(figure.panels[0].series.iter().flat_map(|it| &it.points));
     assert_eq!(points.iter().filter(|it| it.boxed).count(), 1);
     assert!(points.iter().all(|it| !it.hollow));
-    assert!(figure.draw().texts().any(|it| it.content == "threshold 1"));
+    assert!(legend(&figure).contains(&"Labels: threshold of a."), "{:?}", legend(&figure));
+    let colour = style::darker(figure.panels[0].series[0].style.colour);
+    assert!(figure.draw().texts().any(|it| it.content == "1" && it.colour == colour));
 }
 
 #[test]
@@ -111,4 +115,79 @@ fn the_last_panel_fills_its_row_and_grid_lines_pass_between_groups() {
     assert!(last[1].0 - last[0].0 > 2.0 * (first[1].0 - first[0].0));
     let label = figure.draw().texts().find(|it| it.content == "R=1 W=1").unwrap().at.1;
     assert!((first[0].1.midpoint(second[0].1) - label).abs() < 0.01);
+}
+
+#[test]
+fn a_title_of_ones_own_still_says_simulated() {
+    let mut run = quorums(&[50.0]);
+    let title =
+        |run: &RunRecord, more: &str| figure_of(run, "{}", &format!("{{y: rate, {more}}}")).title;
+    assert_eq!(title(&run, "title: Mine"), "Mine");
+    run.info.backend = crate::record::SIMULATION.into();
+    assert_eq!(title(&run, "title: Mine"), "Mine (simulated)");
+    assert_eq!(title(&run, "title: Mine (simulated)"), "Mine (simulated)");
+    assert_eq!(title(&run, "title: ''"), "");
+    let both = swept("backend", &["simulation", "processes"]);
+    assert_eq!(title(&both, "title: Mine"), "Mine");
+    assert_eq!(title(&both, "title: Mine, where: backend=simulation"), "Mine (simulated)");
+}
+
+#[test]
+fn a_fault_can_be_renamed_or_left_unshaded() {
+    let mut run = swept("nodes", &["3"]);
+    for (node, from_s) in [("n1", 0.0), ("n2", 1.0)] {
+        let (what, node, to_s) = ("stop".into(), node.into(), from_s + 1.0);
+        run.trials[0].faults.push(FaultWindow { what, node, from_s, to_s, impact: None });
+    }
+    let figure = figure_of(&run, "{}", "{kind: timeline, rename: {stop n1: '', stop n2: outage}}");
+    assert_eq!(Vec::from_iter(figure.panels[0].spans.iter().map(|it| &it.label)), ["outage"]);
+    assert!(figure.notes.contains(&"Not shaded: stop n1.".into()));
+}
+
+#[test]
+fn zero_is_clear_of_the_frame_and_of_a_small_share() {
+    let mut run = swept("nodes", &["2", "8", "32"]);
+    let panel = |run: &RunRecord, kind: &str| {
+        figure_of(run, "{}", &format!("{{x: nodes, y: failed, kind: {kind}}}")).panels.remove(0)
+    };
+    run.trials[2].operations[0].outcomes.failed = 100;
+    let line = panel(&run, "line");
+    assert!(line.y.scale == axis::Scale::Linear && line.y.position(0.0) > 0.05);
+    assert_eq!(Vec::from_iter(line.x.ticks.iter().map(|it| &it.1)), ["2", "8", "32"]);
+    assert_eq!(panel(&run, "bars").y.from, 0.0);
+    run.trials[1].operations[0].outcomes.failed = 1;
+    assert!(panel(&run, "line").y.gap().is_some());
+}
+
+#[test]
+fn logarithmic_latencies_have_one_range() {
+    let mut run = quorums(&[500.0]);
+    run.trials[5].operations[0].response.record_n(748_000, 20).unwrap();
+    let panels = figure_of(&run, "{}", "{y: [read.p99, all.p50]}").panels;
+    assert_eq!(panels[0].x, panels[1].x);
+}
+
+#[test]
+fn overlaid_metrics_keep_the_colour_and_crowded_lines_label_their_ends() {
+    let yaml = "{x: rate, y: [read.p99, write.p99], by: [quorum, metric], where: mode=closed, \
+                width_cm: 6}";
+    let panel = figure_of(&loops(), "{}", yaml).panels.remove(0);
+    let styles = Vec::from_iter(panel.series.iter().map(|it| it.style));
+    assert!(styles[0].colour == styles[1].colour && styles[0].marker != styles[1].marker);
+    assert_ne!(styles[0].colour, styles[2].colour);
+    assert_eq!(Vec::from_iter(panel.labels.iter().map(|it| &*it.text)), ["4", "64"].repeat(4));
+}
+
+#[test]
+fn the_curves_of_a_search_end_where_the_last_one_saturates() {
+    let mut run = quorums(&[100.0, 200.0, 400.0, 800.0]);
+    (run.info.searched, run.info.targets) = (true, Vec::new());
+    run.info.answer = quorate_schema::yaml::read("highest: rate").unwrap();
+    for trial in &mut run.trials {
+        trial.saturated = crate::verdict::capacity::offered(trial) > f64::from(300 / trial.cell.r);
+    }
+    crate::verdict::complete(&mut run);
+    let curve = figures(&run).into_iter().find(|it| it.name == "latency-curve").unwrap();
+    let rates = curve.chart.marks.iter().filter_map(|it| Some(it.x?.value));
+    assert_eq!(rates.fold(0.0, f64::max), 400.0);
 }
