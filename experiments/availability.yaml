@@ -28,5 +28,5 @@ repeats: 3
 matrix:
   quorum: [[2, 2], [1, 3]]
 figures:
-  - title: Availability while nodes crash in turn (simulated)
+  - title: Availability while nodes crash in turn
     y: [failed, lost_writes, longest_outage_s, write.p99]

@@ -37,15 +37,23 @@ matrix:
     - {mode: closed, outstanding: 16}
     - {mode: closed, outstanding: 64}
 figures:
-  - &curves
+  - title: Latency against throughput
     x: rate
-    y: all.p99
-    by: target
-    panels: [sync, workload]
-    columns: 3
+    y: [read.p99, write.p99]
+    y_label: p99 (ms)
+    by: [target, metric]
+    panels: [workload, sync]
+    where: mode=closed
+    columns: 1
     x_scale: log
     y_scale: log
-    width_cm: 17
-    rename: {ycsb_a: YCSB A, ycsb_b: YCSB B, ycsb_c: YCSB C, open: open loop, closed: closed loop}
-  - {<<: *curves, name: cpu, y: cpu_us_per_op}
+    rename: &names {ycsb_a: YCSB A, ycsb_b: YCSB B, ycsb_c: YCSB C, cassandra: Cassandra}
+  - name: cpu
+    x: rate
+    y: cpu_us_per_op
+    by: target
+    panels: [workload, sync]
+    x_scale: log
+    y_scale: log
+    rename: {<<: *names, open: open loop, closed: closed loop}
   - {name: footprint, y: [disk_mib, gc_pause_share], where: outstanding=64}

@@ -25,4 +25,8 @@ faults:
 matrix:
   target: [quorate, cassandra]
 figures:
-  - {kind: timeline, y: [rate, all.p99], by: target}
+  - title: One of three nodes crashes and returns
+    kind: timeline
+    y: [failed, read.p99, write.p99]
+    by: target
+    rename: {cassandra: Cassandra}

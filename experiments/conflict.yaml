@@ -26,7 +26,7 @@ matrix:
   outstanding: [2, 8, 32]
   strategies.conflict: [lww, vector_clock, {crdt: {type: g_counter}}]
 figures:
-  - title: Lost updates, and the cost of keeping them
+  - title: Lost updates, and the cost of preventing them
     x: outstanding
     y: [lost_updates_share, siblings_per_read, metadata_bytes, rate]
     by: conflict

@@ -81,3 +81,9 @@ matrix:
     - swim: {suspicion_periods: 1, <<: *swim}
     - swim: {suspicion_periods: 2, <<: *swim}
     - swim: {suspicion_periods: 4, <<: *swim}
+figures:
+  - kind: tradeoff
+    x: mistakes_per_peer_hour
+    y: detection_time_s
+    y_scale: log
+    height_cm: 11

@@ -25,10 +25,8 @@ matrix:
   load.keys_per_read: [1, 3, 10, 30, 100]
   timing.hedge_ms: [2, 1000]
 figures:
-  - title: The tail of reads by their number of keys (simulated)
+  - title: The tail of reads by their number of keys
     x: keys_per_read
     y: [read.p50, read.p99, tail_reads_share]
     by: hedge_ms
-    columns: 3
-    width_cm: 17
     rename: {hedge_ms 2: Hedged after 2 ms, hedge_ms 1000: Not hedged}

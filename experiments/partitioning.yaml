@@ -39,4 +39,14 @@ matrix:
     - copysets: {scatter_width: 2, slots: 512}
     - bounded_load: {epsilon_percent: 5}
 figures:
-  - {title: Balance and the cost of a join, y: [balance, moved_share, streamed_mib, moving_p99_ms]}
+  - title: Balance and the cost of a join
+    y: [balance, moved_share, streamed_mib, moving_p99_ms]
+    rename:
+      vnodes per_node 16: 16 vnodes
+      vnodes per_node 256: 256 vnodes
+      hash_slots slots 256: 256 slots
+      hash_slots slots 256, balance all: 256 slots, balanced
+      hash_slots slots 16384: 16,384 slots
+      maglev: maglev, 809 entries
+      copysets: copysets, width 2
+      bounded_load: bounded_load, 5 %

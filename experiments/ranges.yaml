@@ -46,5 +46,16 @@ matrix:
       field_length: 100
   strategies.partitioning: [vnodes, ranges]
 figures:
-  - {x: node_rank, y: [relative_load, cpu_s], by: partitioning, panels: workload}
+  - title: Messages and balance, by hash or by range
+    x: workload
+    y: [request_messages_per_operation, request_imbalance]
+    by: partitioning
+    rename: &workloads
+      {ycsb_e: Scans (YCSB E), sequential_inserts: Sequential inserts, hot_range: Hot range}
+  - name: load
+    x: node_rank
+    y: relative_load
+    by: partitioning
+    panels: workload
+    rename: *workloads
   - {name: cost, y: [all.p50, all.p99, cpu_us_per_op]}

@@ -41,6 +41,6 @@ figures:
   - name: repair
     title: Read repair with R = W = 2
     x: read_repair
-    y: [read.p95, broken_linearizability]
+    y: [read.p99, broken_linearizability]
     where: cluster=quorum
     rename: {read_repair none: none}

@@ -32,11 +32,20 @@ matrix:
   backend: [simulation, processes]
   load.retry: [none, fixed, exponential, budget]
 figures:
-  - title: Goodput when the disks are slow from second 4 to 6
+  - title: Goodput after a short slowdown
     x: second
     y: rate
     y_label: goodput (op/s)
-    by: retry
-    panels: backend
-    columns: 2
-    width_cm: 17
+    by: backend
+    panels: retry
+    rename:
+      retry none: No retries
+      fixed: Fixed pause
+      exponential: Exponential backoff
+      budget: Retry budget
+      simulation: simulated
+      processes: real processes
+      # The first and the last fault only set the usual speed of the disks.
+      disk throttled dc1: ""
+      "disk throttled dc1 #2": slow disks
+      "disk throttled dc1 #3": ""

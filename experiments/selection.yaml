@@ -37,7 +37,7 @@ matrix:
   strategies.selection:
     [local_first, random, nearest, c3, two_choices, hedged: {percentile: 95}, hedged: {percentile: 70}]
 figures:
-  - title: The tail of reads by replica selection (simulated)
+  - title: The tail of reads by replica selection
     x: selection
     y: [read.p99, read.p99.9]
     by: faults
@@ -45,5 +45,7 @@ figures:
     rename:
       home-second 0ms, home-third 0ms: Equal sites
       home-second 10ms, home-third 40ms: Sites at 10 and 40 ms
+      healthy: healthy disks
+      slow_replica: one slow disk
       hedged percentile 95: hedged at p95
       hedged percentile 70: hedged at p70

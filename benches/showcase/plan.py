@@ -18,13 +18,14 @@ def each(option: str, *values: str) -> tuple[str, ...]:
 
 GALLERY = [
     Shipped("quorum", 3.5, (), further=("trials.csv", "series.csv", "tidy/intervals.csv")),
-    Shipped("capacity", 1, (), figures=("answer.svg", "latency-curve.svg")),
+    Shipped("capacity", 1, (), figures=("answer.png", "latency-curve.png")),
     Shipped("partitioning", 3.5, (), each("--set", "repeats=3")),
     Shipped(
         "ranges",
         3,
         (),
         ("--set", "repeats=4", *each("--only", "workload=e", "workload=sequential_inserts")),
+        figures=("answer.png", "load.png"),
     ),
     Shipped("selection", 1, ()),
     Shipped("replication", 4, (), figures=("answer.png", "repair.png")),
@@ -132,9 +133,10 @@ MODEL = (
 
 
 def latency_figure() -> Figure:
-    axes = "--x rate --y all.p99 --by run --x-scale log --y-scale log --width-cm 17 --height-cm 10"
+    axes = "--x rate --y read.p99,write.p99 --by run --x-scale log --y-scale log"
     renames = [word for label, it in CURVES.items() for word in ("--rename", it.name, label)]
-    command = ("quorate", "plot", *axes.split(), *renames, "--no-title", "--all-trials")
+    page = "--columns 1 --height-cm 12 --no-title"
+    command = ("quorate", "plot", *axes.split(), *page.split(), *renames, "--all-trials")
     return Figure("latency", 0, (), command, "latency.png", tuple(CURVES.values()))
 
 
