@@ -6,7 +6,7 @@ pub use crate::compare::other_code;
 pub use crate::compare::setup::note_settings;
 pub use crate::compare::trust::difference_of;
 pub use crate::metric::{
-    Definition, Direction, LeastSample, Metric, RegistryError, Scale, Unit,
+    Definition, Direction, LeastSample, Metric, RegistryError, Scale, Unit, measure_in_words,
     percentile_with_failures, recorded, register,
 };
 pub use crate::record::{

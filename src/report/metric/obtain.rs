@@ -7,10 +7,11 @@ use super::recorded::{
 };
 use super::{Metric, Statistic, Timing};
 use crate::record::{
-    FaultEffect, Latencies, Mode, OperationResult, STALL_US, TrialRecord, Value, at_percentile,
-    usage,
+    FaultEffect, Hidden, Judged, Latencies, Ledger, Mode, OperationResult, STALL_US, TrialRecord,
+    Value, at_percentile, usage,
 };
 use quorate_checks::latencies::{add, mean};
+use quorate_checks::ledger::Fate;
 use std::borrow::Cow;
 
 /// Clients also spend time between their requests. So a failure explains at most this much.
@@ -19,15 +20,38 @@ const LONGEST_FAILURE_S: f64 = 5.0;
 impl Metric {
     /// The trial's entry in the tidy table.
     pub fn read(&self, trial: &TrialRecord) -> Value {
+        match self.read_as_counted(trial) {
+            seen if self.may_hide(trial) => {
+                let proven = f64::from(proves_a_loss(trial));
+                Value::Censored { at_least: seen.low().unwrap_or(0.0).max(proven) }
+            }
+            value => value,
+        }
+    }
+
+    /// Whether the trial may have lost more writes than it counted. If it counted none, it records
+    /// no measure, so that nothing can take that for a zero.
+    pub(crate) fn may_hide(&self, trial: &TrialRecord) -> bool {
+        let Judged { hidden, ledger, .. } = &trial.judged;
+        let is_undecided = |it: &Ledger| it.writes.get(&Fate::Undecided.to_string()) > Some(&0);
+        *self == LOST_WRITES
+            && match trial.measure(LOST_WRITES.name) {
+                Some(_) => hidden.is_some(),
+                None => ledger.as_ref().is_some_and(|it| hidden.is_some() || is_undecided(it)),
+            }
+    }
+
+    /// As [`Metric::read`], but with lost writes as they were counted, even if more may be hidden.
+    pub(crate) fn read_as_counted(&self, trial: &TrialRecord) -> Value {
         match self.obtain(trial) {
             value if value.is_censored() || self.applies_to(trial) => value,
             _ => Value::NotMeasured,
         }
     }
 
-    /// The number that stands for [`Metric::read`].
+    /// The number that stands for [`Metric::read_as_counted`].
     pub(crate) fn value(&self, trial: &TrialRecord) -> Option<f64> {
-        self.read(trial).number()
+        self.read_as_counted(trial).number()
     }
 
     /// The same whether or not the metric applies: of operations that never occur, none fails.
@@ -96,15 +120,16 @@ impl Metric {
         self.timing().is_none() && self.obtain(trial).is_censored()
     }
 
-    /// What had not ended, if the trial's value is censored.
+    /// Why the trial's value is only a lower bound, if it is.
     pub(crate) fn censoring(&self, trial: &TrialRecord) -> Option<String> {
         let cause = || match self.unfinished(trial) {
             Some(count) => count.title(),
+            None if self.may_hide(trial) => "losses that may be hidden".into(),
             None if *self == Metric::capacity() => "no missed rate".into(),
             None if self.has_failures_as_slowest() => "failed operations".into(),
             None => "unfinished events".into(),
         };
-        self.is_censored(trial).then(cause)
+        (self.is_censored(trial) || self.may_hide(trial)).then(cause)
     }
 
     /// False if the trial has none of the operations or deaths that the metric is about.
@@ -127,7 +152,7 @@ impl Metric {
 
     /// Whether the trial has a value or a bound.
     pub(crate) fn is_recorded(&self, trial: &TrialRecord) -> bool {
-        !self.is_unlisted(trial) && self.read(trial) != Value::NotMeasured
+        !self.is_unlisted(trial) && self.read_as_counted(trial) != Value::NotMeasured
     }
 
     /// The failures that a latency leaves out.
@@ -201,6 +226,12 @@ fn stalls_of_any_cause(trial: &TrialRecord, outstanding: u32) -> f64 {
 
 pub(crate) fn has_lost_writes(trial: &TrialRecord) -> bool {
     Metric::from(LOST_WRITES).of(trial) > Some(0.0)
+}
+
+/// A write that a read of all replicas has missed is certainly gone.
+pub(crate) fn proves_a_loss(trial: &TrialRecord) -> bool {
+    let reads_all = trial.cell.r == trial.cell.n && !trial.sloppy;
+    reads_all && matches!(trial.judged.hidden, Some(Hidden::Missed(1..)))
 }
 
 pub(super) fn not_found(trial: &TrialRecord) -> Option<f64> {

@@ -61,7 +61,7 @@ rows! {
     LOST_WRITES: "lost_writes", "writes", Lower, Invariant,
         "acknowledged writes that no newer write had replaced, and that no copy has at the end, \
          when all nodes run again; also deletes that have left the value there"
-        .under(Promises);
+        .under(Promises).unended(None);
     LOST_UPDATES: "lost_updates", "updates", Lower, Invariant,
         "acknowledged read-modify-writes that were replaced by one that had not seen their result, \
          or that are gone with all that had seen it"

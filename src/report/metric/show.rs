@@ -3,7 +3,7 @@
 use super::definition::{Digits, Phrase};
 use super::{Estimate, Metric, Unit};
 use crate::number;
-use crate::record::TrialRecord;
+use crate::record::{Measure, TrialRecord};
 
 impl Metric {
     /// The name in words: `read p99`, `CPU per operation`.
@@ -14,6 +14,19 @@ impl Metric {
     /// The name where no value follows it: `lost writes`.
     pub(crate) fn title(&self) -> String {
         self.0.title.clone()
+    }
+
+    /// `lowest read p99`, `fewest lost writes`, or the opposite.
+    pub(crate) fn superlative(&self, is_highest: bool) -> String {
+        let title = self.title();
+        let is_plural = title.split(" per ").next().is_some_and(|it| it.ends_with('s'));
+        let word = match (matches!(self.unit(), Unit::Count(_)) && is_plural, is_highest) {
+            (true, true) => "most",
+            (true, false) => "fewest",
+            (false, true) => "highest",
+            (false, false) => "lowest",
+        };
+        format!("{word} {title}")
     }
 
     /// The name and unit for a column or an axis, such as `read p99 (ms)`.
@@ -120,12 +133,19 @@ impl Metric {
     /// What to say in place of medians that are all 0, if some trial had more, calm or not:
     /// `up to 1 key in 2 of 5 trials`.
     pub(crate) fn seldom(&self, medians: &[f64], trials: &[&TrialRecord]) -> Option<String> {
-        let all: Vec<f64> = trials.iter().filter_map(|trial| self.of(trial)).collect();
+        let seen = |it: &&TrialRecord| self.of(it).or(self.may_hide(it).then_some(0.0));
+        let all: Vec<f64> = trials.iter().filter_map(seen).collect();
         let some = all.iter().filter(|value| **value > 0.0).count();
         let most = self.show(number::spread(&all)?.1);
         let is_hidden = some > 0 && number::spread(medians) == Some((0.0, 0.0));
         is_hidden.then(|| format!("up to {most} in {some} of {} trials", all.len()))
     }
+}
+
+/// A measure with its name and unit: `stale reads 10 %`.
+pub fn measure_in_words(measure: &Measure) -> String {
+    let metric = Metric::of_measure(&measure.name, &measure.unit);
+    metric.with_value(&metric.number(measure.value), &metric.suffix(measure.value))
 }
 
 /// To so many significant digits.
@@ -153,5 +173,13 @@ mod tests {
         assert_eq!(shown("siblings_per_read", 1.0) + " " + &shown("balance", 0.9), "1 0.9");
         assert_eq!(shown("lost_writes", 1.0), "1 write");
         assert_eq!(shown("mistakes_per_peer_hour", 3.8), "3.8/h");
+    }
+
+    #[test]
+    fn only_what_is_counted_can_be_fewest() {
+        let least = |name: &str| Metric::parse(name).unwrap().superlative(false);
+        assert_eq!(least("siblings_per_read"), "fewest siblings per read");
+        assert_eq!(least("stale_reads"), "lowest stale reads");
+        assert_eq!(least("read_amplification"), "lowest read amplification");
     }
 }

@@ -2,7 +2,7 @@
 
 use super::cell_tables::coordinates;
 use crate::collect::distinct;
-use crate::metric::{Estimate, Metric, recorded};
+use crate::metric::{Estimate, Metric};
 use crate::number::{self, NONE};
 use crate::record::{Expected, Measure, TrialRecord, gap};
 use crate::text::{Align, Column, TextTable, wrap};
@@ -237,19 +237,18 @@ pub(crate) fn of<'a>(group: &Group<'a>, kind: &Measure) -> Option<Measured<'a>> 
     let metric = Metric::of_measure(&kind.name, &kind.unit);
     let trials = metric.counted(&group.all);
     let all = Vec::from_iter(trials.iter().filter_map(|trial| trial.measure(&kind.name)));
-    let recorded = metric.estimate_of(&Vec::from_iter(all.iter().map(|it| it.value)))?;
+    let recorded = metric.estimate_of(&Vec::from_iter(all.iter().map(|it| it.value)));
     let is_unfinished = trials.iter().any(|it| metric.is_censored(it));
     let found = metric.estimate(&group.all).filter(|_| !is_unfinished);
-    let Estimate { value, trials, range, .. } = found.unwrap_or(recorded);
+    let found = found.filter(|it| recorded.is_some() || it.is_lower_bound).or(recorded)?;
+    let Estimate { value, trials, range, is_lower_bound, .. } = found;
     let spread = match all.as_slice() {
-        [only] => only.spread.filter(|_| group.all.len() == 1).map(|it| (it.p25, it.p75)),
+        [only] if trials == 1 => {
+            only.spread.filter(|_| group.all.len() == 1).map(|it| (it.p25, it.p75))
+        }
         _ => Some(range),
     };
     let expected = all.iter().find_map(|measure| measure.expected.as_ref());
-    let least = match metric == recorded::LOST_WRITES {
-        true => group.lost_at_least(),
-        false if is_unfinished => "≥ ",
-        false => "",
-    };
+    let least = if is_unfinished || is_lower_bound { "≥ " } else { "" };
     Some(Measured { value, least, spread, trials, of_row: group.trials.len(), expected })
 }

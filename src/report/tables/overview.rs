@@ -279,6 +279,9 @@ fn cell(metric: &Metric, trials: &[&TrialRecord], has_interval: bool) -> String 
         Some(Estimate { value: 0.0, bounds: None, censored: 0, .. }) if most > 0.0 => {
             format!("0 (max {}){basis}", metric.number(most))
         }
+        Some(it @ Estimate { value: 0.0, .. }) if most > 0.0 && metric.counts_violations() => {
+            format!("{} (max {}){basis}", metric.in_table(&it), metric.number(most))
+        }
         Some(it) => metric.in_table(&it) + &basis,
     }
 }

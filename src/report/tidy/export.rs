@@ -96,8 +96,13 @@ fn columns<'a>(
         add("flag", partial, Box::new(|_, row| Some(row.is_partial.to_string())));
     }
     for (place, metric) in metrics.iter().enumerate() {
+        let is_of_violations = metric.metric.as_ref().is_some_and(Metric::counts_violations);
         let exact = move |_, row: &Row| match row.values[place] {
             Value::Number(value) => Some(digits(value)),
+            // Whoever reads only this column must not miss a violation.
+            Value::Censored { at_least } if is_of_violations && at_least > 0.0 => {
+                Some(digits(at_least))
+            }
             _ => None,
         };
         add("metric", metric.header.clone(), Box::new(exact));

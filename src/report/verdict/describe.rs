@@ -22,10 +22,12 @@ pub(super) fn run(trials: &[TrialRecord]) -> String {
         }
         let (low, high) =
             number::spread(&values).filter(|it| it.1 > 0.0 || asked.contains(metric))?;
-        Some(match metric.seldom(&values, &Vec::from_iter(trials)) {
+        let said = match metric.seldom(&values, &Vec::from_iter(trials)) {
             Some(seldom) => metric.with_value(&seldom, ""),
             None => metric.with_value(&metric.span((low, high)), &metric.suffix(high)),
-        })
+        };
+        let may_hide = trials.iter().any(|it| metric.may_hide(it));
+        Some(if may_hide { said + " (more may be hidden)" } else { said })
     };
     let ranges = list(asked.iter().chain(&metrics).filter_map(range));
     let [only] = &table.choices[..] else {

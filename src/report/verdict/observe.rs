@@ -12,11 +12,10 @@ use crate::metric::recorded::{
 };
 use crate::metric::{
     FAULT_P99, LEAST_FLUSHES, LeastSample, Metric, Statistic, Timing, has_lost_writes,
+    proves_a_loss,
 };
 use crate::number;
-use crate::record::{
-    ALL, Hidden, Impact, LATE_MS, Mode, STALL_US, TrialRecord, Value, kinds_of, usage,
-};
+use crate::record::{ALL, Impact, LATE_MS, Mode, STALL_US, TrialRecord, Value, kinds_of, usage};
 
 /// No upper bound. It is finite, so that it counts in a median.
 pub(super) const UNBOUNDED: f64 = 1e15;
@@ -120,7 +119,7 @@ impl Sample {
 }
 
 fn observe(metric: &Metric, trial: &TrialRecord, censored: f64) -> Option<Bounds> {
-    let mut bounds = match metric.read(trial) {
+    let mut bounds = match metric.read_as_counted(trial) {
         Value::Number(value) => Bounds::exact(value),
         Value::Bounds { low, high } => {
             let reason = (low < high).then_some(Reason::Bracketed);
@@ -153,9 +152,7 @@ fn observe(metric: &Metric, trial: &TrialRecord, censored: f64) -> Option<Bounds
         }
         Some(LOST_WRITES) => {
             if let Some(hidden) = trial.judged.hidden {
-                // A write that a read of all replicas has missed is certainly gone.
-                let reads_all = trial.cell.r == trial.cell.n && !trial.sloppy;
-                if reads_all && matches!(hidden, Hidden::Missed(1..)) {
+                if proves_a_loss(trial) {
                     bounds = Bounds::exact(bounds.value.max(1.0));
                 }
                 bounds.widen(Some(UNBOUNDED), Reason::HiddenLoss(hidden));
