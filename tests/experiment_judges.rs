@@ -23,7 +23,7 @@ matrix: {{load.groups.web.timeout_ms: [3, 500]}}
 answer: {{lowest: group_web_read_p99_ms}}"
     ));
     let said = folder.says("experiment e.yaml", 0);
-    assert!(said.contains("timeout_ms 500 has the lowest web read p99"), "{said}");
+    assert!(said.contains("`timeout_ms 500` has the lowest web read p99"), "{said}");
     assert!(folder.says("report results/e", 0).contains("among failures in 4 of 4"));
     let guard = "--fail-if 'group_web_read_p99_ms > 1.1x'";
     let said = folder.says(&format!("compare results/e --before 500 {guard}"), 1);

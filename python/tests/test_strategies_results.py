@@ -1,6 +1,7 @@
 """A result keeps its Python files, and runs them only on request."""
 
 import json
+import re
 import shutil
 
 import pytest
@@ -61,7 +62,7 @@ def test_the_advice_to_add_repeats_can_be_followed(tmp_path):
     answer = {"lowest": "detection_time_s"}
     file = experiment(tmp_path, SMALL, python="mine.py", matrix=matrix, answer=answer)
     said = flat(quorate(tmp_path, "experiment", file, code=3).stdout)
-    assert "--resume RUN --run-python --add-repeats" in said
+    assert re.search(r"--resume \S*results/\S+ --run-python --add-repeats", said)
 
 
 def test_another_version_of_the_file_is_noticed(run):

@@ -78,15 +78,30 @@ pub(super) fn percent(share: f64) -> String {
 }
 
 /// The ends of a narrower interval of shares may look alike, whatever digits they get.
-pub(super) const FINEST: f64 = 1e-4;
-pub(super) const TOO_NARROW: &str = "narrower than 0.01 points";
+const FINEST: f64 = 1e-4;
 
-/// `48 to 56 %`, with more digits if the ends would look alike.
-pub(super) fn span_of_percent(low: f64, high: f64) -> String {
+/// `48 to 56 %`, with more digits if the ends would look alike. None if they still do.
+pub(super) fn span_of_percent(low: f64, high: f64) -> Option<String> {
     let finer = |digits: usize| [low, high].map(|it| format!("{:.digits$}", it * 100.0));
     let mut forms = [[low, high].map(points), finer(1), finer(2)].into_iter();
     let ends = forms.find(|[from, to]| from != to).filter(|_| high - low >= FINEST);
-    ends.map_or(TOO_NARROW.into(), |[from, to]| format!("{from} to {to} %"))
+    ends.map(|[from, to]| format!("{from} to {to} %"))
+}
+
+/// A share as a difference in words: `48 % lower`, `8.0 % higher`.
+pub(super) fn lower_or_higher(share: f64) -> String {
+    format!("{} {}", percent(share.abs()), if share < 0.0 { "lower" } else { "higher" })
+}
+
+/// The same of an interval: `48 to 56 % lower`, `48 % lower to 8.0 % higher`. None if its ends
+/// would look alike.
+pub(super) fn span_of_differences(low: f64, high: f64) -> Option<String> {
+    match (low, high) {
+        (_, ..0.0) => Some(span_of_percent(-high, -low)? + " lower"),
+        (0.0.., _) => Some(span_of_percent(low, high)? + " higher"),
+        _ if high - low < FINEST => None,
+        _ => Some(format!("{} to {}", lower_or_higher(low), lower_or_higher(high))),
+    }
 }
 
 /// Follows a value that is from another number of trials than its row.
@@ -159,10 +174,13 @@ mod tests {
 
     #[test]
     fn the_ends_of_an_interval_never_look_alike() {
-        assert_eq!(span_of_percent(0.48, 0.56), "48 to 56 %");
-        assert_eq!(span_of_percent(0.969, 0.974), "96.9 to 97.4 %");
-        assert_eq!(span_of_percent(0.97, 0.970_2), "97.00 to 97.02 %");
-        assert_eq!(span_of_percent(0.97, 0.97), TOO_NARROW);
+        assert_eq!(span_of_percent(0.48, 0.56).unwrap(), "48 to 56 %");
+        assert_eq!(span_of_percent(0.969, 0.974).unwrap(), "96.9 to 97.4 %");
+        assert_eq!(span_of_percent(0.97, 0.970_2).unwrap(), "97.00 to 97.02 %");
+        assert_eq!(span_of_percent(0.97, 0.97), None);
+        assert_eq!(span_of_differences(-0.56, -0.48).unwrap(), "48 to 56 % lower");
+        assert_eq!(span_of_differences(-0.48, 0.08).unwrap(), "48 % lower to 8.0 % higher");
+        assert_eq!(span_of_differences(-1e-6, 1e-6), None);
     }
 
     #[test]

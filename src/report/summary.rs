@@ -14,7 +14,7 @@ use crate::tables::overview::{Overview, Presentation};
 use crate::tables::{fault_table, ledger, measure_tables, stores, violations};
 use crate::text::wrap;
 use crate::tidy::cells::{self, Group, Names};
-use crate::verdict::{self, Answer, Case, Explained, Question, Standings, targets};
+use crate::verdict::{self, ANY_RUN, Answer, Case, Explained, Question, Standings, targets};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -25,6 +25,8 @@ const WIDTH: usize = 120;
 
 /// The short form shows this many warnings.
 const WARNINGS: usize = 3;
+/// And this many choices that are ruled out.
+const RULED_OUT: usize = 3;
 /// Notes begin behind their names.
 const NOTE_INDENT: usize = 11;
 
@@ -80,7 +82,8 @@ pub fn answer_document(summary: &Summary) -> impl Serialize {
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let table = self.main_table(WIDTH);
-        write!(f, "{}\n{table}\n{}", self.answer_text(WIDTH), self.text(WIDTH))
+        let answer = self.answer_with(self.answer.next.as_ref(), WIDTH);
+        write!(f, "{answer}\n{table}\n{}", self.text(WIDTH))
     }
 }
 
@@ -109,9 +112,7 @@ impl Summary {
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();
         let Explained { mut answer, headline, warnings, cases, standings } = verdict::explain(&run);
         if run.info.interrupted {
-            let dir = dir.display().to_string();
-            let dir = shlex::try_quote(&dir).unwrap_or_default();
-            answer.next = Some(format!("To continue: `{}`.", run.design.resume(&dir)));
+            answer.next = Some(format!("To continue: `{}`.", run.design.resume(&quoted(dir))));
         }
         let hosts = Hosts::read(dir, &run.trials);
         let warning = hosts.as_ref().map_or_else(|it| Some(format!("{it}.")), Hosts::warning);
@@ -177,14 +178,32 @@ impl Summary {
         Overview::new(&self.run, &self.standings).with(self.presentation)
     }
 
+    /// The advice, with the run's folder filled into its command.
+    fn advice(&self) -> Option<String> {
+        let [any, own] = [ANY_RUN, &quoted(&self.dir)].map(|it| self.run.design.resume(it) + " ");
+        Some(self.answer.next.as_ref()?.replace(&any, &own))
+    }
+
+    /// A line for each of the first choices that are ruled out.
+    fn first_ruled_out(&self) -> Option<String> {
+        let all = self.answer.ruled_out();
+        let lines = all.iter().take(RULED_OUT).map(|it| format!("Ruled out: {it}."));
+        let text = Vec::from_iter(lines).join("\n");
+        match all.len().saturating_sub(RULED_OUT) {
+            _ if all.is_empty() => None,
+            0 => Some(text),
+            more => Some(format!("{text} ({more} more with --verbose)")),
+        }
+    }
+
     /// One screen: the question, the main table, the result and the most important warnings.
     pub fn brief(&self, width: usize) -> String {
-        let (overview, Answer { next, .. }) = (self.overview(), &self.answer);
+        let overview = self.overview();
         let expected = self.answer.expected.as_ref().filter(|_| self.run.info.answer.is_some());
         let more = [
             overview.legend().filter(|_| overview.missed_rows() > 0),
-            next.clone(),
-            self.answer.ruled_out_sentence().map(|it| format!("Ruled out: {it}.")),
+            self.advice(),
+            self.first_ruled_out(),
             expected.map(|it| format!("{it}.")),
         ];
         let mut text = format!("{}\n{}\n", self.heading(width), overview.text(width, false));
@@ -216,9 +235,13 @@ impl Summary {
 
     /// The question and its answer, for the first lines of a file and the last ones of a terminal.
     pub fn answer_text(&self, width: usize) -> String {
-        let Answer { outcome, sure, next, expected, .. } = &self.answer;
+        self.answer_with(self.advice().as_ref(), width)
+    }
+
+    fn answer_with(&self, next: Option<&String>, width: usize) -> String {
+        let Answer { outcome, sure, expected, .. } = &self.answer;
         let effects = self.answer.effects_sentence();
-        let (out, targets) = (self.answer.ruled_out_sentence(), self.overview().legend());
+        let (out, targets) = (self.answer.ruled_out(), self.overview().legend());
         let asked = [
             ("question", Some(&self.run.info.question)),
             ("expected", expected.as_ref().filter(|_| *outcome != verdict::Outcome::Passed)),
@@ -228,13 +251,12 @@ impl Summary {
         let lines = [
             ("targets", targets.as_ref()),
             ("warnings", Some(sure).filter(|text| !text.is_empty())),
-            ("ruled out", out.as_ref()),
-            ("effects", effects.as_ref()),
-            ("next", next.as_ref()),
         ];
         let skipped = self.run.info.skipped.iter();
         let skipped: Vec<String> = skipped.map(|(store, why)| format!("{store}: {why}")).collect();
         let skipped = skipped.iter().map(|text| ("skipped", Some(text)));
+        let lines = lines.into_iter().chain(out.iter().map(|it| ("ruled out", Some(it))));
+        let lines = lines.chain([("effects", effects.as_ref()), ("next", next)]);
         let line = |(name, text): (&str, Option<&String>)| {
             Some(wrap(&format!("{name:<10} {}", text?), 0, NOTE_INDENT, width))
         };
@@ -468,6 +490,11 @@ impl Summary {
         ];
         lines.into_iter().filter(|(_, text)| !text.is_empty()).collect()
     }
+}
+
+/// A folder as one word of a shell.
+fn quoted(dir: &std::path::Path) -> String {
+    shlex::try_quote(&dir.display().to_string()).unwrap_or_default().into_owned()
 }
 
 /// `read p99 < 10 ms`.

@@ -18,6 +18,13 @@ pub(crate) fn list(all: impl IntoIterator<Item = impl ToString>) -> String {
     }
 }
 
+/// The name of a choice within a sentence. One of several words is quoted, to show where it ends:
+/// `hash_slots slots 256, balance all`. A quorum such as R=2 W=2 needs no quotes.
+pub(crate) fn quoted(name: &str) -> String {
+    let is_plain = !name.contains(' ') || name.split(' ').all(|it| it.contains('='));
+    if is_plain { name.to_string() } else { format!("`{name}`") }
+}
+
 /// The text with its first letter in upper case, unless it begins with a name such as `p99` or
 /// `ycsb_a`.
 pub(crate) fn sentence_case(text: &str) -> String {

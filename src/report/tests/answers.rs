@@ -38,10 +38,19 @@ const FASTEST: &str = "{lowest: read.p50, where: []}";
 
 #[test]
 fn a_lead_that_differs_between_loads_is_given_for_each() {
-    let said = summary(run(FASTEST, [[0.2, 0.4], [0.2, 2.0]])).answer.sentence;
-    let each = "0.20 ms against 2.00 ms (far; 95 % CI 89.8 to 90.2 % lower) and \
-                0.20 ms against 0.40 ms (near; 95 % CI 49 to 51 % lower).";
-    assert!(said.ends_with(each), "{said}");
+    let found = summary(run(FASTEST, [[0.2, 0.4], [0.2, 2.0]]));
+    let lines = [
+        "R=1 W=1 has the lowest read p50. Its lead over R=2 W=2 varies.",
+        "Far: 0.20 ms against 2.00 ms, 90 % lower (95 % CI 89.8 to 90.2 % lower).",
+        "Near: 0.20 ms against 0.40 ms, 50 % lower (95 % CI 49 to 51 % lower).",
+    ];
+    assert_eq!(found.headline, lines);
+    assert_eq!(found.answer.sentence, lines.join(" "));
+    let equal = &summary(run(FASTEST, [[1.0, 1.0], [0.2, 2.0]])).headline[2];
+    assert!(
+        equal.contains("1.00 ms, no significant difference (95 % CI 2.3 % lower to"),
+        "{equal}"
+    );
     let said = summary(run(FASTEST, [[0.2, 0.4], [1.0, 2.0]])).answer.sentence;
     assert!(said.contains("0.20 to 1.00 ms by load, 50 % below R=2 W=2 on average"), "{said}");
 }
@@ -53,8 +62,8 @@ fn the_headline_says_whether_the_targets_were_met() {
         run.info.targets =
             vec![crate::record::Target { below_ms, ..sample::info().targets.remove(1) }];
         let found = summary(run);
-        assert!(found.answer.sentence.ends_with(&found.headline[1]));
-        found.headline[1].clone()
+        assert!(found.answer.sentence.ends_with(&found.headline[3]));
+        found.headline[3].clone()
     };
     assert_eq!(of(10.0), "Every choice met the targets: read p99 up to 2.00 ms (target 10 ms).");
     let missed = "R=2 W=2 missed a target: read p99 2.00 ms, wanted below 1.00 ms (far, 5 of 5 \
@@ -94,6 +103,19 @@ fn each_case_can_have_its_own_answer() {
 }
 
 #[test]
+fn the_cases_of_one_setting_are_named_alike() {
+    let mut run = run(FASTEST, [[0.2, 0.4], [2.0, 1.0]]);
+    for trial in &mut run.trials {
+        let is_near = trial.cell.labels.remove("faults").unwrap() == "near";
+        let value = if is_near { "none" } else { "blocking" };
+        trial.cell.labels.insert("replication.read_repair".into(), value.into());
+    }
+    run.design.for_each = Axes::One("read_repair".into());
+    let names = Vec::from_iter(summary(run).cases.into_iter().map(|it| it.name));
+    assert_eq!(names, ["read_repair blocking", "read_repair none"]);
+}
+
+#[test]
 fn a_tie_is_an_answer_only_if_the_trials_show_it() {
     let of = |tolerance: f64, far: [f64; 2]| {
         let mut run = run(FASTEST, [[1.0, 1.002], far]);
@@ -104,7 +126,9 @@ fn a_tie_is_an_answer_only_if_the_trials_show_it() {
     let outcomes = [0.0, 0.01, 0.05].map(|it| of(it, [1.0, 1.0]).answer.outcome);
     assert_eq!(outcomes, [Outcome::Undecided, Outcome::Undecided, Outcome::Best]);
     let tie = of(0.05, [1.0, 1.0]);
-    assert!(tie.answer.sentence.contains("or is within 5 % of it"), "{}", tie.answer.sentence);
+    let said = "R=1 W=1 ties for the lowest read p50: 1.00 ms, against 1.00 ms for R=2 W=2. \
+                No choice beats it by more than 5 %.";
+    assert_eq!(tie.answer.sentence, said);
     assert_eq!(column(&tie, "note"), ["tied"; 4]);
     let mut reversed = run(FASTEST, [[1.0, 2.0], [1.2, 1.0]]);
     reversed.design.tolerance = 0.05;
@@ -178,6 +202,16 @@ fn the_cases_together_advise_repeats_once() {
     let next = summary(run).answer.next.unwrap();
     assert!(next.contains("`tolerance`") && next.ends_with("--add-repeats 5`."), "{next}");
     assert_eq!(next.matches("Add repeats").count(), 1, "{next}");
+}
+
+#[test]
+fn advice_names_the_folder_on_a_terminal_but_not_in_the_files() {
+    let mut found = summary(run(FASTEST, [[1.0, 1.002], [1.0, 1.0]]));
+    found.dir = "my runs/1".into();
+    for text in [found.brief(400), found.verbose(400)] {
+        assert!(text.contains("--resume 'my runs/1' --add-repeats 5"), "{text}");
+    }
+    assert!(!found.to_string().contains("my runs"));
 }
 
 #[test]

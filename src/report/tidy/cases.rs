@@ -35,6 +35,20 @@ impl Settings {
     }
 }
 
+impl Setting {
+    /// The value in one of `rows`. If some value needs the setting's name, all get it, so that
+    /// `read_repair none` stands beside `read_repair blocking`.
+    fn case_name(&self, row: usize, rows: usize) -> String {
+        let Some(own) = self.at(row) else { return "default".into() };
+        let levels = (0..rows).filter_map(|it| self.at(it));
+        let mut names = levels.filter_map(|it| it.label.strip_suffix(&it.text));
+        match names.find(|it| !it.is_empty()) {
+            Some(name) if own.label == own.text => format!("{name}{}", own.text),
+            _ => own.label.clone(),
+        }
+    }
+}
+
 /// For each combination of these settings, its name and the places of its trials. The rates of a
 /// run that `seeks_capacity` belong together.
 ///
@@ -53,8 +67,7 @@ pub fn split(
     let mut cases = grouped(0..trials.len(), |row| Setting::key(&axes, *row));
     cases.sort_by_cached_key(|rows| Setting::key(&axes, rows[0]));
     let name = |row: usize| {
-        let labels = axes.iter().map(|it| it.at(row).map_or("default", |it| &it.label));
-        Vec::from_iter(labels).join(", ")
+        Vec::from_iter(axes.iter().map(|it| it.case_name(row, trials.len()))).join(", ")
     };
     Ok(cases.into_iter().map(|rows| (name(rows[0]), rows)).collect())
 }

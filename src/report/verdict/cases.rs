@@ -73,6 +73,7 @@ impl Cases {
         let decision = decide(&run.info, &run.trials, rules);
         let (mut answer, advice) = render::answer(&decision, &[], run);
         self.advice.add(advice);
+        answer.sentence = answer.sentence.replace('\n', " ");
         // The case is all that tells a choice without rivals from the others.
         let is_alone = decision.rows.len() == 1;
         if let Some(goal) = decision.goal.as_ref().filter(|_| is_alone)

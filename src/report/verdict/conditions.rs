@@ -29,6 +29,8 @@ pub(crate) struct Check {
     pub seen: Option<Bounds>,
     /// The value in the tables, if some trial missed the limit.
     pub shown: Option<f64>,
+    /// The lowest and the highest trial.
+    pub range: Option<(f64, f64)>,
     /// Met, but too narrowly to prefer this choice to one that missed.
     pub is_marginal: bool,
     /// The experiment does not state it.
@@ -46,6 +48,7 @@ impl Check {
             status,
             seen,
             shown: None,
+            range: None,
             is_marginal,
             is_implied,
             load,
@@ -128,7 +131,8 @@ fn check_one(limit: &Limit, trials: &[&TrialRecord]) -> Check {
         |it: Bounds| limit.metric.is_rare() || (it.value / limit.value - 1.0).abs() < NEAR;
     let is_marginal = missed > 0 && !is_clear && seen.is_some_and(is_near);
     let shown = (missed > 0).then(|| limit.metric.estimate(&trials)).flatten().map(|it| it.value);
-    Check { seen, shown, is_marginal, missed, trials: trials.len(), ..Check::new(limit, status) }
+    let (range, trials) = (number::spread(&values), trials.len());
+    Check { seen, shown, range, is_marginal, missed, trials, ..Check::new(limit, status) }
 }
 
 /// Against a limit, a failed request is a slow one and a stale read in the warm-up is a stale read.

@@ -13,7 +13,7 @@ use crate::metric::{Estimate, Metric};
 use crate::number::{self, percent, span_of_percent};
 use crate::record::{OpenInfo, TrialRecord};
 use crate::tidy::choices::Grid;
-use crate::words::{first_few, list};
+use crate::words::{first_few, list, quoted, sentence_case};
 use quorate_checks::statistics::{ALPHA, Comparison};
 use std::slice::from_ref;
 
@@ -88,30 +88,36 @@ impl Headline<'_> {
         trend.unwrap_or(metric.titled(&self.value(row)))
     }
 
-    /// `R=1 W=3 has the lowest read p50: 0.24 ms, 52 % below R=2 W=2 (95 % CI 48 to 56 %).`
+    /// `R=1 W=3 has the lowest read p50: 0.24 ms, 52 % below R=2 W=2 (95 % CI 48 to 56 %).` A lead
+    /// that varies has a further line for each load.
     pub fn winner(&self) -> String {
         let rows = &self.decision.rows;
-        let (name, metric, own) = (&rows[0].name, self.metric().title(), self.value(&rows[0]));
+        let (name, own) = (quoted(&rows[0].name), self.value(&rows[0]));
         let rival = match rows.get(1) {
-            None => return format!("{name}: {}.", self.alone()),
+            None => return format!("{}: {}.", rows[0].name, self.alone()),
             Some(it) if it.misses() > 0 => {
                 let only = "is the only choice that meets the conditions";
                 return format!("{name} {only}: {}.", self.metric().titled(&own));
             }
             Some(it) => it,
         };
-        let most = if self.goal.order == Order::Highest { "highest" } else { "lowest" };
+        let best = self.metric().superlative(self.goal.order == Order::Highest);
         let has_misses = rows.iter().any(|it| it.misses() > 0);
         let among = if has_misses { " of the choices that meet the conditions" } else { "" };
-        let wins = format!("{name} has the {most} {metric}{among}");
-        let against = |it: &Row| format!("{} for {}", self.value(it), it.name);
+        let against = |it: &Row| format!("{} for {}", self.value(it), quoted(&it.name));
         let tied = list(rows.iter().filter(|it| it.is_tied).map(against));
         if !tied.is_empty() {
+            // The test is one-sided: it does not show that the others are as close to the leader.
             let tolerance = number::significant(100.0 * self.decision.rules.tolerance);
-            return format!("{wins}, or is within {tolerance} % of it: {own}, against {tied}.");
+            let none = if has_misses { "No such choice" } else { "No choice" };
+            return format!(
+                "{name} ties for the {best}{among}: {own}, against {tied}. {none} beats it by \
+                 more than {tolerance} %."
+            );
         }
+        let (wins, other) = (format!("{name} has the {best}{among}"), quoted(&rival.name));
         if let Some(each) = self.leads(rival) {
-            return format!("{wins}. Its lead over {} depends on the load: {each}.", rival.name);
+            return format!("{wins}. Its lead over {other} varies.\n{}", each.join("\n"));
         }
         let Some(it) = rival.ratio.filter(|_| rival.has_interval) else {
             return format!("{wins}: {own}, against {}.", against(rival));
@@ -119,12 +125,12 @@ impl Headline<'_> {
         let side = if self.goal.order == Order::Highest { "above" } else { "below" };
         let mean = if rival.loads.len() > 1 { " on average" } else { "" };
         let [by, a, b] = [it.ratio, it.low, it.high].map(|it| (1.0 / it - 1.0).abs());
-        let (by, interval) = (percent(by), span_of_percent(a.min(b), a.max(b)));
-        format!("{wins}: {own}, {by} {side} {}{mean} (95 % CI {interval}).", rival.name)
+        let interval = in_brackets(span_of_percent(a.min(b), a.max(b)));
+        format!("{wins}: {own}, {} {side} {other}{mean}{interval}.", percent(by))
     }
 
-    /// The lead over a rival at each load. None if one mean stands for all of them.
-    fn leads(&self, rival: &Row) -> Option<String> {
+    /// A sentence on the lead over a rival at each load. None if one mean stands for all.
+    fn leads(&self, rival: &Row) -> Option<Vec<String>> {
         let leader = &self.decision.rows[0];
         let [own, other] = [leader, rival].map(|it| self.estimates(it));
         let ratio = |at: &usize| Some(other.get(*at)?.as_ref()?.known()? / own[*at]?.known()?);
@@ -142,25 +148,30 @@ impl Headline<'_> {
             let sides = cells.each_ref().map(|it| from_ref(&it[*at]));
             let found = Contrast::of(self.goal, self.table, sides, 0.0).estimate;
             let found = found.filter(|_| leader.capacities.is_empty());
-            let interval = found.map(|it| self.interval(&it)).unwrap_or_default();
+            let difference = found.map(|it| self.difference(&it)).unwrap_or_default();
             let [own, other] = [&own[*at], &other[*at]].map(|it| self.state(it));
-            format!("{own} against {other} ({}{interval})", self.load_name(leader.loads[*at]))
+            let load = sentence_case(&self.load_name(leader.loads[*at]));
+            format!("{load}: {own} against {other}{difference}.")
         };
-        let between = (rest > 0).then(|| format!("the {rest} other loads lie between these"));
-        Some(list(shown.iter().map(at).chain(between)))
+        let between = (rest > 0).then(|| format!("The {rest} other leads lie between these."));
+        Some(shown.iter().map(at).chain(between).collect())
     }
 
     /// Of the leader's value relative to the rival's.
-    fn interval(&self, found: &Comparison) -> String {
+    fn difference(&self, found: &Comparison) -> String {
         let (low, high) = found.interval(ALPHA * self.decision.rules.share);
-        let ends = match (1.0 / high - 1.0, 1.0 / low - 1.0) {
-            (least, most) if most - least < number::FINEST => number::TOO_NARROW.into(),
-            (least, most @ ..0.0) => format!("{} lower", span_of_percent(-most, -least)),
-            (least @ 0.0.., most) => format!("{} higher", span_of_percent(least, most)),
-            (least, most) => format!("{} lower to {} higher", percent(-least), percent(most)),
+        let [least, by, most] = [high, found.ratio(), low].map(|it| 1.0 / it - 1.0);
+        let size = match most < 0.0 || least > 0.0 {
+            true => number::lower_or_higher(by),
+            false => "no significant difference".into(),
         };
-        format!("; 95 % CI {ends}")
+        format!(", {size}{}", in_brackets(number::span_of_differences(least, most)))
     }
+}
+
+/// A confidence interval, to follow its estimate.
+pub(super) fn in_brackets(interval: Option<String>) -> String {
+    interval.map(|it| format!(" (95 % CI {it})")).unwrap_or_default()
 }
 
 /// Whether the choices met the targets. None without targets, or if the result says so already.

@@ -61,7 +61,7 @@ pub(crate) use decide::{holm_at, may_be_own, with_disturbed};
 pub use effects::Effect;
 pub(crate) use observe::{Bounds, Sample, unexercised};
 pub(crate) use question::Question;
-pub(crate) use reason::{Reason, search_advice};
+pub(crate) use reason::{ANY_RUN, Reason, search_advice};
 pub use result::{Answer, Failure, Judged, Outcome, Ratio};
 pub use simulated::simulates;
 use std::collections::BTreeSet;
@@ -137,7 +137,10 @@ pub(crate) fn explain(run: &RunRecord) -> Explained {
     }
     let (mut headline, standings, cases) = match cases {
         Some(cases) => (cases.conclude(&mut answer, run), cases.standings, cases.all),
-        None => (vec![answer.sentence.clone()], cases::standings(&decision, &answer, run), vec![]),
+        None => {
+            let lines = answer.sentence.split('\n').map(String::from).collect();
+            (lines, cases::standings(&decision, &answer, run), vec![])
+        }
     };
     headline.extend(headline::targets(answer.outcome, info, trials));
     answer.sentence = headline.join(" ");

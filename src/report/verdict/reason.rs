@@ -6,6 +6,9 @@ use crate::number::grouped;
 use crate::record::{Hidden, RunRecord};
 use std::fmt;
 
+/// Stands for the folder in advice that is saved with a run, which may be moved.
+pub(crate) const ANY_RUN: &str = "RUN";
+
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Reason {
     NotMeasured,
@@ -191,7 +194,7 @@ impl Advice {
         let more = match run.info.searched {
             true => format!("Plan a new run with {} `repeats`", repeats + count),
             false => {
-                format!("Add repeats: `{} --add-repeats {count}`", run.design.resume("RUN"))
+                format!("Add repeats: `{} --add-repeats {count}`", run.design.resume(ANY_RUN))
             }
         };
         let more = match self.repeats {

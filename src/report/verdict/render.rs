@@ -4,7 +4,7 @@ use super::conditions::{Check, Status};
 use super::decide::{Decision, Finding, Row};
 use super::effects::effects;
 use super::goal::{Goal, Limit, Order, Relation};
-use super::headline::Headline;
+use super::headline::{Headline, in_brackets};
 use super::observe::UNBOUNDED;
 use super::reason::{Advice, Reason, never_measured};
 use super::result::{Answer, Failure, Judged, Outcome};
@@ -15,7 +15,7 @@ use crate::metric::{self, Metric};
 use crate::number::{self, percent};
 use crate::record::{OpenInfo, RunRecord, TrialRecord};
 use crate::tidy::choices::Grid;
-use crate::words::{first_few, list};
+use crate::words::{first_few, list, quoted};
 use std::fmt;
 
 /// The answer, and the advice that its `next` puts into words.
@@ -127,13 +127,13 @@ fn finding(
         return (format!("No verdict: {why}."), None);
     };
     let headline = Headline { goal, decision, table };
-    let (name, metric) = (&leader.name, headline.metric().title());
+    let (name, metric) = (quoted(&leader.name), headline.metric().title());
     let missed =
         |row: &Row| first_few(&Vec::from_iter(row.checks.iter().map(|it| failure(it).sentence())));
     let open = |row: &Row| {
         let reason = row.checks.iter().find_map(Check::reason).unwrap_or(Reason::Failures);
         let why = if row.misses() > 0 { format!("; {reason}") } else { String::new() };
-        (format!("No verdict on {}: {}{why}.", row.name, missed(row)), Some(reason))
+        (format!("No verdict on {}: {}{why}.", quoted(&row.name), missed(row)), Some(reason))
     };
     match decision.finding {
         Finding::Described => (describe::run(trials), None),
@@ -147,19 +147,20 @@ fn finding(
             }
             let interval =
                 rival.ratio.filter(|it| reason == Reason::Noise && it.is_bounded()).map(|it| {
-                    let [low, high] =
-                        [it.high, it.low].map(|it| number::difference(1.0 / it - 1.0));
-                    format!(" (95 % CI {low} to {high})")
+                    in_brackets(number::span_of_differences(
+                        1.0 / it.high - 1.0,
+                        1.0 / it.low - 1.0,
+                    ))
                 });
             let lead = (reason == Reason::Reversal).then(|| leads(goal, [leader, rival], table));
             let values = matches!(reason, Reason::Unfinished) || !leader.capacities.is_empty();
             let values = values.then(|| {
                 format!(" ({} against {})", headline.value(leader), headline.value(rival))
             });
-            let (rival, detail) = (&rival.name, lead.flatten().or(values).or(interval));
+            let (rival, detail) = (quoted(&rival.name), lead.flatten().or(values).or(interval));
             let detail = detail.unwrap_or_default();
             (
-                format!("No verdict between {name} and {rival} on {metric}: {reason}{detail}."),
+                format!("No verdict on {metric} between {name} and {rival}: {reason}{detail}."),
                 Some(reason),
             )
         }
@@ -180,7 +181,7 @@ fn leads(goal: &Goal, [leader, rival]: [&Row; 2], table: &Grid<'_>) -> Option<St
     let ahead =
         loads.filter(|(_, (a, b))| if goal.order == Order::Highest { a > b } else { a < b });
     let names = first_few(&Vec::from_iter(ahead.map(|it| table.load_name(&table.loads[*it.0]))));
-    (is_complete && !names.is_empty()).then(|| format!(" ({} leads: {names})", rival.name))
+    (is_complete && !names.is_empty()).then(|| format!(" ({} leads: {names})", quoted(&rival.name)))
 }
 
 fn judged(row: &Row, decision: &Decision, table: &Grid<'_>) -> Judged {
@@ -222,12 +223,14 @@ pub(super) fn failure(check: &Check) -> Failure {
         }
         Some(it) => {
             let more = if it.high >= UNBOUNDED { " or more" } else { "" };
+            let differ = check.range.is_some_and(|(a, b)| metric.number(a) != metric.number(b));
             let when = match check
                 .shown
                 .filter(|shown| metric.number(*shown) != metric.number(it.value))
             {
                 _ if it.reason == Some(Reason::WarmUp) => " in the warm-up",
-                Some(_) if limit.is_promise() => " in the worst trial",
+                _ if differ && limit.is_promise() => " in the worst trial",
+                _ if limit.is_promise() => "",
                 Some(_) if metric.is_share() => " on average",
                 Some(_) if metric.timing().is_some() => " with failures counted as slow",
                 _ => "",

@@ -225,28 +225,32 @@ fn named(metric: &Metric, trials: &[&TrialRecord]) -> Metric {
     shares.max_by(|a, b| a.0.total_cmp(&b.0)).map_or_else(|| metric.clone(), |it| it.1)
 }
 
+/// The most that a trial had of each harm that the run does not ask about.
+fn worst_harms(trials: &[&TrialRecord], asked: &[Metric]) -> String {
+    list(harms().iter().filter(|it| !asked.contains(&it.0)).filter_map(|(metric, most)| {
+        // Without a fault or a failure, a closed loop's long waits are its own queue.
+        let is_harm = |it: &&&TrialRecord| {
+            let is_queue = *metric == Metric::stalls()
+                && it.faults.is_empty()
+                && Metric::failed().of(it) <= Some(0.0);
+            !(is_queue || *metric == NOT_FOUND_SHARE && it.removes)
+        };
+        let worst =
+            trials.iter().filter(is_harm).filter_map(|it| metric.of(it)).fold(0.0, f64::max);
+        let shown = if metric.is_share() || *metric == Metric::stalls() {
+            metric.show(worst)
+        } else {
+            number::grouped(worst)
+        };
+        (worst > *most).then(|| format!("{shown} {}", named(metric, trials).title()))
+    }))
+}
+
 /// Predicates about a choice that the result recommends or passes.
 fn of_choice(cells: &[Vec<&TrialRecord>], asked: &[Metric]) -> Vec<String> {
     let (trials, counted) =
         (&cells.concat(), Vec::from_iter(cells.iter().flat_map(|it| deciding(it))));
-    let harms =
-        list(harms().iter().filter(|it| !asked.contains(&it.0)).filter_map(|(metric, most)| {
-            // Without a fault or a failure, a closed loop's long waits are its own queue.
-            let is_harm = |it: &&&TrialRecord| {
-                let is_queue = *metric == Metric::stalls()
-                    && it.faults.is_empty()
-                    && Metric::failed().of(it) <= Some(0.0);
-                !(is_queue || *metric == NOT_FOUND_SHARE && it.removes)
-            };
-            let worst =
-                trials.iter().filter(is_harm).filter_map(|it| metric.of(it)).fold(0.0, f64::max);
-            let shown = if metric.is_share() || *metric == Metric::stalls() {
-                metric.show(worst)
-            } else {
-                number::grouped(worst)
-            };
-            (worst > *most).then(|| format!("{shown} {}", named(metric, trials).title()))
-        }));
+    let harms = worst_harms(trials, asked);
     let lucky = list(
         asked
             .iter()
@@ -268,8 +272,13 @@ fn of_choice(cells: &[Vec<&TrialRecord>], asked: &[Metric]) -> Vec<String> {
             trial.faults_with(FaultEffect::EndsNode).filter(|it| it.to_s >= trial.measured_s);
         trial.judged.ledger.is_some() && dead.count() >= trial.cell.w as usize
     });
+    let (has_outage, outage) = (outage > 0.1, Metric::failed().show(outage));
+    let during = match has_outage {
+        true => format!(", and up to {outage} of its reads or writes failed during a fault"),
+        false => String::new(),
+    };
     let facts = [
-        (!harms.is_empty(), format!("had up to {harms} in a trial")),
+        (!harms.is_empty(), format!("had up to {harms} in a trial{during}")),
         (
             !lucky.is_empty(),
             format!("showed no {lucky}, but its settings do not guarantee that ({GUARANTEES})"),
@@ -284,11 +293,8 @@ fn of_choice(cells: &[Vec<&TrialRecord>], asked: &[Metric]) -> Vec<String> {
             format!("did not reach the offered rate in {behind} of {} trials", counted.len()),
         ),
         (
-            outage > 0.1,
-            format!(
-                "failed up to {} of its reads or writes during a fault",
-                Metric::failed().show(outage)
-            ),
+            has_outage && harms.is_empty(),
+            format!("failed up to {outage} of its reads or writes during a fault"),
         ),
     ];
     facts.into_iter().filter(|it| it.0).map(|it| it.1).collect()
@@ -305,8 +311,9 @@ fn of_faults(
     let lost = Metric::from(LOST_WRITES);
     let is_lax =
         info.provenance.skips_syncs() || trials.iter().any(|it| it.judged.dead_at_once.is_some());
-    // Then a ring decides only which replica is asked first, which can still tip a verdict.
+    // Then a ring decides only which replica is asked first, which can still tip a ranking.
     let all_hold_all = trials.iter().all(|it| it.by_node.len() == it.cell.n as usize);
+    let ranks = !info.only_describes() && Grid::whole(trials).choices.len() > 1;
     [
         (met == Some(0), "No request met a fault."),
         (
@@ -319,9 +326,9 @@ fn of_faults(
              with `loses_power`.",
         ),
         (
-            info.draws_rings == Some(false) && (!info.only_describes() || !all_hold_all),
-            "Each choice kept one placement of keys, which may favour it. Set `draw_rings: true` \
-             to vary it.",
+            info.draws_rings == Some(false) && (ranks || !all_hold_all),
+            "All trials of a choice used the same ring, which may bias its results. Set \
+             `draw_rings: true` to vary it.",
         ),
     ]
 }
