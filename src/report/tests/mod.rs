@@ -2,6 +2,7 @@
 
 mod added;
 mod answers;
+mod hidden_losses;
 mod measures;
 mod rates_of_error;
 mod runs;
