@@ -221,7 +221,7 @@ fn a_killed_run_is_finished_by_another_one_and_a_changed_one_is_refused() {
     assert!(!left.contains("trial 1/3") && left.contains("trial 2/3"), "{left}");
     let output = on("experiment --resume", &run);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    assert!(stderr(&output).contains("there already: 1"), "{}", stderr(&output));
+    assert!(stderr(&output).contains("already measured: 1"), "{}", stderr(&output));
     assert_eq!(entries(&run.join("trials")).len(), 3);
 
     assert_eq!(on("report", &run).status.code(), Some(0));

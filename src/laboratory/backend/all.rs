@@ -8,7 +8,7 @@ use super::{Backend, Context};
 pub fn backends(context: Context<'_>) -> Vec<Box<dyn Backend + '_>> {
     vec![
         Box::new(Processes::new(context)),
-        Box::new(Simulated(context)),
+        Box::new(Simulated::new(context)),
         Box::new(OtherBuilds(context)),
     ]
 }

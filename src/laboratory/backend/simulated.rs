@@ -10,7 +10,10 @@ use crate::plan::Planned;
 use crate::settings::spec;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-pub struct Simulated<'a>(pub Context<'a>);
+pub struct Simulated<'a> {
+    context: Context<'a>,
+    has_begun: bool,
+}
 
 impl Backend for Simulated<'_> {
     fn takes(&self, planned: &Planned) -> bool {
@@ -21,15 +24,18 @@ impl Backend for Simulated<'_> {
         let count = work.ahead().iter().take_while(|it| self.takes(it)).count();
         let jobs = Vec::from_iter((0..count).map(|place| work.job(place)));
         let trials = Vec::from_iter(jobs.iter().map(|it| (it.id.clone(), &it.planned)));
-        self.0.progress.step("simulating");
+        match std::mem::replace(&mut self.has_begun, true) {
+            true => self.context.progress.step_again("simulating"),
+            false => self.context.progress.step("simulating"),
+        }
         let are_out = Vec::from_iter(trials.iter().map(|it| AtomicBool::new(work.rules_out(it.1))));
         let is_out = |place: usize| are_out[place].load(Relaxed);
         let has_all = self.simulate(&trials, &is_out, |place, ending| {
-            self.0.progress.at((place + 1) as f64 / count as f64, String::new);
+            self.context.progress.at((place + 1) as f64 / count as f64, String::new);
             match ending {
                 _ if is_out(place) => work.discard(&[]),
                 Ok(trial) => {
-                    self.0.show(&jobs[place].title, &trial);
+                    self.context.show(&jobs[place].title, &trial);
                     work.keep(&trial, &[])
                 }
                 Err(breaches) => {
@@ -48,7 +54,11 @@ impl Backend for Simulated<'_> {
     }
 }
 
-impl Simulated<'_> {
+impl<'a> Simulated<'a> {
+    pub fn new(context: Context<'a>) -> Self {
+        Simulated { context, has_begun: false }
+    }
+
     /// Like [`simulation::run`], on the hosts if there are any, or in several interpreters.
     fn simulate(
         &self,
@@ -56,7 +66,7 @@ impl Simulated<'_> {
         is_out: &(dyn Fn(usize) -> bool + Sync),
         mut keep: impl FnMut(usize, Ending) -> Result<(), Error>,
     ) -> Result<bool, Error> {
-        let Context { plan, fleet, progress, interrupt, scratch, .. } = self.0;
+        let Context { plan, fleet, progress, interrupt, scratch, .. } = self.context;
         let phases = plan.spec.phases_on(spec::Backend::Simulation);
         let in_python = trials.iter().filter(|it| !it.1.outside_strategies().is_empty()).count();
         let count = rayon::current_num_threads().min(trials.len());

@@ -6,6 +6,7 @@
 //! ```
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use quorate_report::internal::measure_in_words;
 use quorate_report::trial::{Mode, Trial};
 use std::cell::Cell;
 use std::io::{IsTerminal, Write};
@@ -55,6 +56,13 @@ impl Progress {
         }
     }
 
+    /// The same step begins again, which a plain stream need not be told.
+    pub(crate) fn step_again(&self, what: &str) {
+        if self.bar.is_some() {
+            self.step(what);
+        }
+    }
+
     /// How long the whole run is expected to take from now on.
     pub fn ends_in(&self, left: Duration) {
         self.end.set(Instant::now().checked_add(left));
@@ -94,6 +102,14 @@ pub fn length(duration: Duration) -> String {
     }
 }
 
+/// An estimate: `about 45 s`, `under 1 s`.
+pub(crate) fn about(duration: Duration) -> String {
+    match duration < Duration::from_millis(500) {
+        true => "under 1 s".into(),
+        false => format!("about {}", length(duration)),
+    }
+}
+
 /// The result of a trial in one line.
 pub fn summary_line(trial: &Trial) -> String {
     let served = trial.served.unwrap_or_default() as f64;
@@ -105,10 +121,7 @@ pub fn summary_line(trial: &Trial) -> String {
         let ms = |quantile| operation.response.value_at_quantile(quantile) as f64 / 1_000.0;
         parts.push(format!("{} p50 {:.2} p99 {:.2} ms", operation.kind, ms(0.5), ms(0.99)));
     }
-    for measure in trial.measures.iter().filter(|measure| measure.value != 0.0) {
-        let value = (measure.value * 1e4).round() / 1e4;
-        parts.push(format!("{} {value}{}", measure.name, suffix(&measure.name, &measure.unit)));
-    }
+    parts.extend(trial.measures.iter().filter(|it| it.value != 0.0).map(measure_in_words));
     let lost: u64 =
         trial.operations.iter().map(|all| all.outcomes.failed + all.outcomes.unknown).sum();
     if lost > 0 {
@@ -121,23 +134,21 @@ pub fn summary_line(trial: &Trial) -> String {
     parts.join(", ")
 }
 
-/// The unit after a value, if it is one of time or size that the name does not end with. The name
-/// of a count or a ratio says enough.
-fn suffix(name: &str, unit: &str) -> String {
-    let is_physical = ["s", "ms", "µs", "B", "KiB", "MiB"].contains(&unit);
-    let is_named = name.ends_with(&format!("_{}", unit.to_lowercase())) || name.ends_with("_bytes");
-    if is_physical && !is_named { format!(" {unit}") } else { String::new() }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_value_has_a_unit_only_if_its_name_leaves_it_open() {
-        assert_eq!(suffix("siblings_per_read", "values"), "");
-        assert_eq!(suffix("disk_mib", "MiB") + &suffix("metadata_bytes", "B"), "");
-        assert_eq!(suffix("strategy_delay", "ms"), " ms");
+    fn a_measure_is_in_the_words_of_the_report() {
+        use quorate_report::measure::{Quantity, STALE_READS_SHARE};
+        assert_eq!(measure_in_words(&STALE_READS_SHARE.of(0.1029, 9)), "stale reads 10 %");
+        let own = Quantity { name: "strategy_delay", unit: "ms", about: "" };
+        assert_eq!(measure_in_words(&own.of(490.4532, 9)), "strategy delay 490 ms");
+    }
+
+    #[test]
+    fn an_estimate_is_never_zero() {
+        assert_eq!([400, 600].map(Duration::from_millis).map(about), ["under 1 s", "about 1 s"]);
     }
 
     #[test]

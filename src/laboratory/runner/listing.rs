@@ -3,7 +3,7 @@
 use super::long;
 use crate::backend::estimate::expected;
 use crate::backend::{Context, estimate};
-use crate::common::progress::length;
+use crate::common::progress::about;
 use crate::plan::names::numbered_title as title;
 use crate::plan::{Plan, names};
 use quorate_report::trial::Trial;
@@ -16,18 +16,18 @@ pub fn listing(plan: &Plan, there: &[Trial]) -> String {
     lines.extend(spec.describe_hosts());
     let finished = Vec::from_iter(there.iter().filter(|it| !it.cut).map(|it| &it.cell));
     if !finished.is_empty() {
-        lines.push(format!("trials that are there already: {}", finished.len()));
+        lines.push(format!("trials already measured: {}", finished.len()));
     }
     let all = trials.iter().enumerate();
     if spec.searches_rate() {
         let each = all.map(|(index, it)| (index + 1, trials.len(), names::title(it)));
         lines.extend(each.map(|(at, of, title)| format!("search {at}/{of} begins with {title}")));
-        lines.push(format!("about {} in all", length(expected(plan))));
+        lines.push(format!("{} in all", about(expected(plan))));
     } else {
         let left = all.filter(|(_, it)| !finished.contains(&&it.cell));
         lines.extend(left.clone().map(|(index, it)| title(index + 1, trials.len(), it)));
         let left: Vec<_> = left.map(|(_, planned)| planned.clone()).collect();
-        lines.push(format!("about {}", length(estimate::of(plan, &left))));
+        lines.push(about(estimate::of(plan, &left)));
     }
     lines.extend(long::note(plan).into_iter().chain(plan.warning()));
     lines.extend((!drawn.is_empty()).then(|| format!("faults:\n{}", drawn.trim_end())));
@@ -37,7 +37,7 @@ pub fn listing(plan: &Plan, there: &[Trial]) -> String {
 /// Says what a run is about to do. `done`: the trials that a resumed one has already.
 pub fn announce(Context { plan, fleet, progress, .. }: Context, done: usize) {
     let (Plan { spec, drawn, .. }, number) = (plan, plan.with_added().len());
-    let expected = length(expected(plan));
+    let expected = about(expected(plan));
     let (one, many) =
         if spec.searches_rate() { ("search", "searches") } else { ("trial", "trials") };
     let what = if number == 1 { one } else { many };
@@ -46,7 +46,7 @@ pub fn announce(Context { plan, fleet, progress, .. }: Context, done: usize) {
     let done = done.map_or(String::new(), |done| format!(" in all; already measured: {done}"));
     let primes = plan.extras.prime_s > 0.0;
     let priming = if primes { " plus priming" } else { "" };
-    progress.say(&format!("{number} {what}, about {expected}{priming}{done}"));
+    progress.say(&format!("{number} {what}, {expected}{priming}{done}"));
     plan.notes.iter().for_each(|note| progress.say(note));
     if fleet.is_remote() {
         let names = Vec::from_iter(fleet.hosts.iter().map(|it| it.name.as_str()));

@@ -63,7 +63,6 @@ impl<'a> Record<'a> {
         if Design::of(&spec).added_repeats.len() < plan.extras.added_repeats.len() {
             extend(&mut writer, &setup::spelled_out(plan)).map_err(failed)?;
         }
-        self.context.progress.say(&format!("trials that are there already: {}", trials.len()));
         (self.writer, self.findings.all) = (Some(writer), read_findings(dir).map_err(failed)?);
         self.finished = trials.into_iter().map(|trial| (trial.id.clone(), trial)).collect();
         Ok(self.finished.len())
