@@ -78,8 +78,9 @@ fn section(path: &str, command: &Command) -> String {
     let mut second = (path == "ycsb").then(ycsb_arguments);
     second.iter_mut().for_each(Command::build);
     let own = second.as_ref().unwrap_or(command);
-    text += &arguments(own, |it| !is_of_connection(it));
-    if own.get_arguments().any(is_of_connection) {
+    // It connects to other stores too, with options of its own.
+    text += &arguments(own, if second.is_some() { |_| true } else { |it| !is_of_connection(it) });
+    if command.get_arguments().any(is_of_connection) {
         text += "It also takes the [connection options](#connection-options).\n\n";
     }
     text.extend(own.get_after_help().map(|it| format!("{}\n\n", escaped(it))));

@@ -1,8 +1,10 @@
 //! `quorate ycsb`: runs a workload with the arguments of YCSB's client.
 
+mod built_in;
 mod summary;
 
 use super::experiment::{BUILD, list, perform};
+use super::help::CONNECTION;
 use super::{print, say};
 use anyhow::Context;
 use clap::{CommandFactory, Parser};
@@ -44,7 +46,8 @@ pub(super) struct Options {
     /// The store, as `quorate list target` names it
     #[arg(default_value = "quorate")]
     store: String,
-    /// A properties file; later ones override earlier ones
+    /// A properties file; later ones override earlier ones. `workloada` to `workloadf` are built
+    /// in, unless there is a file of that name
     #[arg(short = 'P', value_name = "FILE")]
     files: Vec<PathBuf>,
     /// A property, which overrides the files
@@ -60,19 +63,19 @@ pub(super) struct Options {
     #[arg(short = 's')]
     status: bool,
     /// Existing servers, which keep the records between `load` and `run`
-    #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
+    #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', help_heading = CONNECTION)]
     servers: Vec<String>,
     /// Connect to them with TLS, and trust the CA certificates in this file
-    #[arg(long, value_name = "FILE", requires = "servers")]
+    #[arg(long, value_name = "FILE", requires = "servers", help_heading = CONNECTION)]
     tls_ca: Option<String>,
     /// Authenticate with this client certificate
-    #[arg(long, value_name = "FILE", requires = "servers")]
+    #[arg(long, value_name = "FILE", requires = "servers", help_heading = CONNECTION)]
     tls_cert: Option<String>,
     /// Private key of the client certificate
-    #[arg(long, value_name = "FILE", requires = "servers")]
+    #[arg(long, value_name = "FILE", requires = "servers", help_heading = CONNECTION)]
     tls_key: Option<String>,
     /// Authenticate with the token in this file
-    #[arg(long, value_name = "FILE", requires = "servers")]
+    #[arg(long, value_name = "FILE", requires = "servers", help_heading = CONNECTION)]
     token_file: Option<String>,
     /// Change a field of the experiment, such as `cluster.nodes=5`; repeatable
     #[arg(long = "set", value_name = "PATH=VALUE")]
@@ -92,7 +95,7 @@ fn options_help() -> clap::builder::StyledStr {
 impl Options {
     fn properties(&self) -> anyhow::Result<Properties> {
         let mut all = Properties::default();
-        self.files.iter().try_for_each(|file| all.read(file))?;
+        self.files.iter().try_for_each(|file| built_in::read(&mut all, file))?;
         for property in &self.properties {
             let pair = property.split_once('=');
             let (name, value) =
