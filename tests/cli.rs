@@ -85,6 +85,12 @@ fn a_closed_pipe_is_success() {
 }
 
 #[test]
+fn list_names_the_command_that_lists_keys() {
+    let (code, _, said) = run(&["list", "keys"]);
+    assert!(code == Some(2) && said.ends_with("to list keys: quorate scan\n"), "{said}");
+}
+
+#[test]
 fn a_report_of_a_run_without_trials_is_refused_before_anything_is_written() {
     let kept = std::path::Path::new("results/showcase/quorum");
     let folder = tempfile::tempdir().unwrap();
@@ -94,7 +100,9 @@ fn a_report_of_a_run_without_trials_is_refused_before_anything_is_written() {
     let before = std::fs::read(kept.join("trials.csv")).unwrap();
     let (code, printed, said) = run(&["report", &folder.path().display().to_string()]);
     assert_eq!((code, printed.as_str()), (Some(2), ""));
-    assert!(said.contains("no trial is kept here"), "{said}");
+    assert!(said.contains("no trial is kept here") && said.ends_with("summary.txt\n"), "{said}");
+    let listed = run(&["results", &folder.path().display().to_string()]).1;
+    assert!(listed.contains("summary.txt") && !listed.contains("quorate report"), "{listed}");
     assert_eq!(std::fs::read(folder.path().join("trials.csv")).unwrap(), before);
     assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 3);
 }

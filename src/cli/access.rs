@@ -12,6 +12,9 @@ use serde_json::json;
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::process::ExitCode;
 
+/// The first node of `quorate dev`.
+const LOCAL: &str = "127.0.0.1:7101";
+
 /// Where the cluster is.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct ClusterArgs {
@@ -23,7 +26,7 @@ pub(super) struct ClusterArgs {
         hide_env_values = true,
         value_delimiter = ','
     )]
-    #[arg(default_value = "127.0.0.1:7101", value_parser = host_and_port)]
+    #[arg(default_value = LOCAL, value_parser = host_and_port)]
     #[arg(help_heading = CONNECTION)]
     pub cluster: Vec<String>,
     /// Connect only to `--cluster`, e.g. a load balancer [default: if no member is reachable]
@@ -178,7 +181,34 @@ pub(super) struct Failed {
     silence: Option<String>,
 }
 
+impl Failed {
+    /// If the key's type has refused the change, names the command that gives such keys the type
+    /// `conflict`, which holds `values`.
+    pub fn suggest_keyspace(&self, key: &KeyArgs, values: &str, conflict: &str) {
+        if matches!(self.failure, Failure::RejectedByResolver(_)) {
+            let command = key.keyspace_command(values, conflict);
+            say(format!("tip: if the key is in no keyspace for {values}, create one: {command}"));
+        }
+    }
+}
+
 impl KeyArgs {
+    /// Creates a keyspace for the key's part up to its first colon, or else for the whole key.
+    fn keyspace_command(&self, name: &str, conflict: &str) -> String {
+        let prefix = self.key.split_inclusive(':').next().unwrap_or_default();
+        let is_name = |it: &&str| it.len() <= 80 && it.starts_with(char::is_alphanumeric);
+        let quoted = |it: &str| shlex::try_quote(it).unwrap_or_default().into_owned();
+        let keys = match prefix.strip_suffix(':').filter(is_name) {
+            Some(name) => quoted(name),
+            None => format!("{name} --prefix={}", quoted(prefix)),
+        };
+        let cluster = match self.access.cluster.join(",") {
+            seeds if seeds == LOCAL => String::new(),
+            seeds => format!(" --cluster {}", quoted(&seeds)),
+        };
+        format!("quorate keyspace create {keys} --conflict {conflict}{cluster}")
+    }
+
     /// Connects, makes one call, and shows its traces if the user has asked for them.
     pub fn call<T>(
         &self,
@@ -250,4 +280,28 @@ pub(super) fn failed(
     // Invalid requests count as invalid arguments.
     let invalid = matches!(failure, Failure::Invalid(_));
     Ok(ExitCode::from(if invalid { COULD_NOT_RUN } else { FAILED }))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use crate::cli::{Cli, Command};
+    use clap::{Args, FromArgMatches, Parser};
+
+    #[test]
+    fn the_suggested_keyspace_holds_the_key_and_is_in_the_same_cluster() {
+        for (key, cluster, expected) in [
+            ("visits:home:1", super::LOCAL, "visits --conflict pn_counter"),
+            ("hits", "db1:7101", "counters --prefix=hits --conflict pn_counter --cluster db1:7101"),
+            (":a", super::LOCAL, "counters --prefix=: --conflict pn_counter"),
+        ] {
+            let parser = super::KeyArgs::augment_args(clap::Command::new("increment"));
+            let matches = parser.get_matches_from(["increment", key, "--cluster", cluster]);
+            let args = super::KeyArgs::from_arg_matches(&matches).unwrap();
+            let command = args.keyspace_command("counters", "pn_counter");
+            assert_eq!(command, format!("quorate keyspace create {expected}"));
+            let parsed = Cli::try_parse_from(shlex::split(&command).unwrap()).unwrap();
+            assert!(matches!(parsed.command, Command::Keyspace(_)));
+        }
+    }
 }

@@ -46,7 +46,7 @@ enum Command {
     CanStop(super::can_stop::Args),
 }
 
-/// Cancel the change of the members, the replication factor, the balance or a keyspace
+/// Cancel a join, leave or rebalance, or a change of the replication factor or of a keyspace
 ///
 /// Use this when a node that must still receive data is lost. The previous members still hold all
 /// data. A node that was joining needs a new id to try again. A keyspace that was being created or

@@ -30,7 +30,7 @@ pub(crate) const BUILD: Build = Build {
                   at once."
 )]
 pub struct Args {
-    /// A YAML file, or the name of a shipped experiment such as `quorum`, or `-` for standard input
+    /// A YAML file, the name of a built-in experiment such as `quorum`, or `-` for standard input
     #[arg(required_unless_present_any = ["schema", "resume"])]
     file: Option<PathBuf>,
     /// Print the JSON schema of experiments, with which an editor completes and checks them

@@ -12,8 +12,7 @@ use std::process::ExitCode;
 ///
 /// The new number of a linearizable key is shown on standard error, or as `value` with `--json`.
 ///
-/// The token is empty if it cannot cover this increment without earlier ones, which the caller has
-/// not seen. `quorate get` prints one that covers all it shows.
+/// The token may be empty. To delete a counter, pass the token that `quorate get` prints.
 ///
 /// An increment whose outcome is unknown is not repeated; repeating it by hand may count twice.
 #[derive(Debug, clap::Args)]
@@ -31,7 +30,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let call = async |client: &Client| increment(client, key.key(), by, &options).await;
     let (context, sum) = match key.call(call)? {
         Ok((context, sum)) => (token::encode(&context), sum),
-        Err(failure) => return failed(&key.access, &failure, true),
+        Err(failure) => {
+            let code = failed(&key.access, &failure, true);
+            failure.suggest_keyspace(&key, "counters", "pn_counter");
+            return code;
+        }
     };
     let mut document = json!({ "context": context });
     match sum {

@@ -1,4 +1,4 @@
-//! `quorate init`: writes the shipped experiments to a folder.
+//! `quorate init`: writes the built-in experiments to a folder.
 
 use super::shipped::EXPERIMENTS;
 use super::{print, say};
@@ -8,7 +8,7 @@ use std::io::{ErrorKind, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Write the shipped experiments to a folder, for editing
+/// Write the built-in experiments to a folder, for editing
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The folder. It is created if needed; existing files are never overwritten
@@ -24,7 +24,7 @@ pub fn run(Args { dir }: Args) -> anyhow::Result<ExitCode> {
             Ok(()) => written += 1,
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
                 if !fs::read(&path).is_ok_and(|found| found == text.as_bytes()) {
-                    say(format!("kept {}, which differs from the shipped file", path.display()));
+                    say(format!("kept {}, which differs from the built-in file", path.display()));
                 }
             }
             Err(error) => return Err(error).context(format!("cannot write {}", path.display())),

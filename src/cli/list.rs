@@ -24,6 +24,17 @@ pub struct Args {
     json: bool,
 }
 
+/// What other commands list.
+const ELSEWHERE: [(&str, &str); 7] = [
+    ("keys", "scan"),
+    ("keyspaces", "keyspace list"),
+    ("nodes", "status"),
+    ("results", "results"),
+    ("runs", "results"),
+    ("strategies", "list"),
+    ("users", "users list FILE"),
+];
+
 /// One family, without its types.
 struct Section {
     name: &'static str,
@@ -45,7 +56,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         let names: Vec<_> = sections.iter().map(|section| section.name).collect();
         sections.retain(|section| section.name == wanted);
         if sections.is_empty() {
-            anyhow::bail!("{}", unknown("family", wanted, &names));
+            let elsewhere = ELSEWHERE.iter().find(|it| it.0 == wanted);
+            let tip = elsewhere.map(|(what, by)| format!("\ntip: to list {what}: quorate {by}"));
+            anyhow::bail!("{}{}", unknown("family", wanted, &names), tip.unwrap_or_default());
         }
     }
     if args.json {

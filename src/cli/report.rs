@@ -6,7 +6,9 @@ use quorate_laboratory::error::SpecError;
 use quorate_laboratory::internal::{plan_experiment, read_experiment};
 use quorate_laboratory::parse::Source;
 use quorate_report::internal::{Design, read_record, summarise};
-use quorate_report::{self as report, Presentation, Selection, Summary, listing::Listed};
+use quorate_report::{
+    self as report, Presentation, ReportError, Selection, Summary, listing::Listed,
+};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -52,10 +54,22 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let axes = Some(&args.for_each).filter(|it| !it.is_empty());
     settings.extend(axes.map(|it| format!("for_each={}", serde_json::json!(it))));
     settings.extend(args.tolerance.map(|it| format!("tolerance={it}")));
-    if settings.is_empty() {
-        return show(&report::render_with(&dir, &shown)?, args.verbose).map(|()| ExitCode::SUCCESS);
-    }
-    ask(&dir, args.answer, &settings, &shown, &args.consent)
+    let again = || show(&report::render_with(&dir, &shown)?, args.verbose);
+    let ended = match settings.is_empty() {
+        true => again().map(|()| ExitCode::SUCCESS),
+        false => ask(&dir, args.answer, &settings, &shown, &args.consent),
+    };
+    ended.map_err(|error| match (error.downcast_ref(), saved_summary(&dir)) {
+        (Some(ReportError::NoTrials { .. }), Some(file)) => {
+            anyhow::anyhow!("{error}\ntip: its result is in {}", file.display())
+        }
+        _ => error,
+    })
+}
+
+/// What is left to read of a run whose trials were not kept.
+pub(super) fn saved_summary(dir: &Path) -> Option<PathBuf> {
+    Some(dir.join("summary.txt")).filter(|it| it.is_file())
 }
 
 /// Judges a run with other settings of its question. `answer` is the objective among them.

@@ -1,5 +1,6 @@
 //! `quorate results`: the runs that there are, with what they were asked and what they said.
 
+use super::report::saved_summary;
 use super::{print_result, say, text};
 use quorate_report::listing::{Listed, list};
 use quorate_report::text::wrap;
@@ -36,7 +37,13 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 fn entry(run: &Listed, width: usize) -> String {
     let answer = match &run.answer {
         Some(answer) => answer.sentence.clone(),
-        None => format!("no answer yet: quorate report {}", run.dir.display()),
+        None if run.dir.join("trials").is_dir() => {
+            format!("no answer yet: quorate report {}", run.dir.display())
+        }
+        None => match saved_summary(&run.dir) {
+            Some(file) => format!("its result is in {}", file.display()),
+            None => "neither its answer nor its trials are kept here".into(),
+        },
     };
     let place = format!("{}  {}\n", run.info.provenance.started_utc, run.dir.display());
     place + &wrap(&run.info.question, 2, 2, width) + &wrap(&answer, 2, 2, width)

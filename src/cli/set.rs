@@ -51,7 +51,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     let options = key.options(context);
     let write = async |client: &Client| client.change_set(key.key(), change, &options).await;
-    finish_write(&key.access, key.call(write)?)
+    let written = key.call(write)?;
+    let Err(failure) = written else { return finish_write(&key.access, written) };
+    let code = failed(&key.access, &failure, true);
+    failure.suggest_keyspace(&key, "sets", "or_set");
+    code
 }
 
 fn read(key: &KeyArgs) -> anyhow::Result<ExitCode> {

@@ -78,7 +78,9 @@ fn every_example_parses_and_is_shown() {
 #[test]
 fn the_options_of_a_connection_have_one_heading() {
     let mut found = 0;
-    for (path, command) in below("", &definition()) {
+    for (path, command) in
+        [below("", &definition()), vec![("ycsb".into(), ycsb_arguments())]].concat()
+    {
         let names = ["cluster", "single-address", "local-dc", "timeout-ms", "tls-ca", "token-file"];
         let has_name = |it: &&clap::Arg| it.get_long().is_some_and(|it| names.contains(&it));
         for option in command.get_arguments().filter(has_name) {
@@ -104,11 +106,25 @@ fn a_slip_is_refused_with_the_command_that_was_meant() {
         ("repair", "quorate cluster repair"),
         ("cluster add n4", "quorate cluster join"),
         ("experimnt", "'experiment'"),
+        ("resume", "quorate experiment --resume DIR"),
+        ("resume", "quorate hints resume"),
+        ("stop", "Ctrl-C"),
+        ("serve n1.yaml", "quorate serve --config n1.yaml"),
+        ("quorum.yaml", "quorate experiment quorum.yaml"),
+        ("smoke", "quorate experiment smoke"),
+        ("'my story.qs'", "quorate sim --script 'my story.qs'"),
+        ("get k -r 1", "--level LEVEL"),
+        ("put k v -w 3", "--level LEVEL"),
+        ("set add k e --consistency=all", "--level LEVEL"),
+        ("get k --host db1", "--cluster HOST:PORT"),
+        ("get k --levl all", "'--level'"),
     ] {
         let (code, text) = said(arguments);
         assert!(code == 2 && text.contains(tip), "{arguments}: {text}");
     }
-    assert!(!said("ls").1.contains("similar"));
+    assert!(!said("ls").1.contains("similar") && !said("stop").1.contains("similar"));
+    assert!(!said("get k -r 1").1.contains("-- -r"));
+    assert!(!said("list --host db1").1.contains("--cluster"), "it has no such option");
     assert!(!said("set add k").1.contains("tip"), "it is a command, which lacks its elements");
 }
 
@@ -119,7 +135,8 @@ fn no_slip_is_a_command_and_each_tip_is_one() {
             assert!(said(&format!("{path} {word}")).1.contains(meant), "{path} {word}");
         }
         let names = meant.split(' ').take_while(|it| !it.contains(char::is_uppercase));
-        let names = Vec::from_iter(names.filter(|it| *it != "--script")).join(" ");
+        let names =
+            Vec::from_iter(names.filter(|it| !["--script", "--resume"].contains(it))).join(" ");
         let kind = Cli::try_parse_from(line(&format!("{names} --help"))).unwrap_err().kind();
         assert!(matches!(kind, ErrorKind::DisplayHelp | ErrorKind::DisplayVersion), "{meant}");
     }

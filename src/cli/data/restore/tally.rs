@@ -82,10 +82,12 @@ impl Tally {
         let differing = self.superseded + self.merged;
         if differing > 0 && self.overwrite {
             say(format!("{differing} counters under `--bump` are above the backup, and stay so"));
+        } else if differing == 1 {
+            say("1 key keeps a write or delete that the backup lacks; `--overwrite` rolls it back");
         } else if differing > 0 {
             say(format!(
-                "{differing} keys keep later writes or deletes, and differ from the backup; \
-                 `--overwrite` rolls them back"
+                "{differing} keys keep writes or deletes that the backup lacks; `--overwrite` \
+                 rolls them back"
             ));
         }
         print_result(self.json, || self.document(), || self.sentence())?;
