@@ -113,6 +113,7 @@ impl Placer {
     }
 
     /// The shell runs one at a time.
+    #[inline]
     pub fn take(&mut self, now_us: u64) -> Option<Placing> {
         let placing = self.wanted.take_if(|_| self.running.is_none())?;
         self.running = Some((placing.intent.clone(), now_us));

@@ -412,6 +412,7 @@ impl Coordinator {
     }
 
     /// Sets the timer for the next deadline, if a request is pending, or for a planned hedge.
+    #[inline]
     pub fn arm_sweep(&mut self, hedge_us: Option<u64>, out: &mut Vec<Effect>) {
         let next_us = self.wheel.next_us();
         let next_us = hedge_us.map(|us| us.min(next_us.unwrap_or(us))).or(next_us);

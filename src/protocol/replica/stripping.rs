@@ -22,6 +22,7 @@ const AGAIN_US: u64 = 10_000_000;
 /// A pass looks so far beyond its time for the next entry, and further each time it finds none.
 /// Without a limit, it would step over the removed entries of all overwritten values.
 const AHEAD_S: u64 = 16;
+const MOST_DOUBLINGS: u32 = 12;
 
 #[derive(Default)]
 pub(super) struct Stripping {
@@ -29,8 +30,9 @@ pub(super) struct Stripping {
     next_s: u64,
     /// The earliest entry that was skipped, and when to return to it.
     skipped: Option<(u64, u64)>,
-    /// How many passes in a row have found no entry.
-    idle_passes: u32,
+    /// How many passes in a row have found no entry. None: all so far. Then a pass looks as far as
+    /// it can, because each makes the engine sort its memtable, and many nodes never see a TTL.
+    idle_passes: Option<u32>,
     pass: Option<Pass>,
     /// The records that are being loaded, each with the time of its entry and its size.
     loading: BTreeMap<Bytes, (u64, usize)>,
@@ -93,11 +95,12 @@ impl Replica {
             own.expect(at_s);
         }
         if own.next_s <= passed_s {
-            let until_s = passed_s + (AHEAD_S << own.idle_passes.min(12));
+            let doublings = own.idle_passes.map_or(MOST_DOUBLINGS, |it| it.min(MOST_DOUBLINGS));
+            let until_s = passed_s + (AHEAD_S << doublings);
             let after = Some(storage::expiry_key(own.next_s, b""));
             let (is_reading, waiting) = Default::default();
             own.pass = Some(Pass { passed_s, until_s, after, is_reading, waiting });
-            (own.next_s, own.idle_passes) = (until_s, own.idle_passes + 1);
+            (own.next_s, own.idle_passes) = (until_s, own.idle_passes.map(|it| it + 1));
         }
     }
 
@@ -138,7 +141,7 @@ impl Replica {
             return own.skip(pass.after.map_or(0, |it| storage::expiry_s(&it)), ctx.now.mono_us);
         };
         if !page.is_empty() {
-            own.idle_passes = 0;
+            own.idle_passes = Some(0);
         }
         let later =
             page.split_off(page.partition_point(|it| storage::expiry_s(&it.0) <= pass.passed_s));
