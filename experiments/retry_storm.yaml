@@ -21,8 +21,7 @@ cluster:
 workload: {base: a, proportions: {update: 1}, request_distribution: uniform, field_count: 1, field_length: 1000}
 records: 1000
 load: {rate: 250, arrival: poisson, timeout_ms: 200, propagate_timeout: false}
-# Without a warm-up, real nodes stall on their first writes, which would start the storm too early.
-phases: {settle_s: 0, warm_up_s: 2, measure_s: 20}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 20}
 faults:
   - disk: {node: dc1, bytes_per_s: 500000, at_s: 0, for_s: 4}
   - disk: {node: dc1, bytes_per_s: 170000, at_s: 4, for_s: 2}

@@ -74,6 +74,9 @@ pub(super) struct Journal {
     pub unsaved: BTreeSet<Bounds>,
     /// The bytes of states that may be saved.
     credit: i64,
+    /// On top of that, for missing states alone. Otherwise what is left of it would be spent on
+    /// the next laps, and delay the first writes to a slow disk.
+    catch_up_bytes: i64,
     /// Any range may have become unknown, or due.
     pub needs_review: bool,
     /// The process has yet to write its first entry.
@@ -121,7 +124,7 @@ impl Journal {
 
     pub fn catch_up(&mut self) {
         if self.needs_review || !self.unsaved.is_empty() {
-            self.credit = CATCH_UP_BYTES;
+            self.catch_up_bytes = CATCH_UP_BYTES;
         }
     }
 
@@ -133,7 +136,23 @@ impl Journal {
             self.event(DUE, [range.0, range.1]);
         }
         self.saved.insert(range, is_due);
-        self.credit -= (self.events.len() - start) as i64;
+        let pays =
+            if self.catch_up_bytes > 0 { &mut self.catch_up_bytes } else { &mut self.credit };
+        *pays -= (self.events.len() - start) as i64;
+    }
+
+    fn may_save_missing(&self, sealing: Sealing) -> bool {
+        let is_paid = self.credit > 0 || self.catch_up_bytes > 0;
+        !self.unsaved.is_empty() && (is_paid || sealing == Sealing::Last)
+    }
+
+    /// The next range whose state is to be saved in this round.
+    fn next_to_save(&mut self, sealing: Sealing) -> Option<Bounds> {
+        if self.may_save_missing(sealing) {
+            return self.unsaved.pop_first();
+        }
+        self.catch_up_bytes = 0;
+        (self.credit > 0).then(|| self.old.pop_first())?
     }
 
     fn entries(&mut self, out: &mut Vec<Write>) {
@@ -223,8 +242,7 @@ impl RecordSummary {
     #[inline]
     pub fn seal(&mut self, sealing: Sealing, out: &mut Vec<Write>) {
         let has_work = |it: &mut Box<Journal>| {
-            let may_save = !it.unsaved.is_empty() && (it.credit > 0 || sealing == Sealing::Last);
-            !it.events.is_empty() || it.needs_review || may_save
+            !it.events.is_empty() || it.needs_review || it.may_save_missing(sealing)
         };
         let Some(mut journal) = self.journal.take_if(has_work) else { return };
         if std::mem::take(&mut journal.needs_review) {
@@ -234,8 +252,7 @@ impl RecordSummary {
         let earned = if journal.events.is_empty() { 0 } else { journal.events.len() + 64 };
         journal.credit = (journal.credit + earned as i64 / EVENTS_PER_STATE).min(CATCH_UP_BYTES);
         while sealing != Sealing::Least
-            && (journal.credit > 0 || sealing == Sealing::Last && !journal.unsaved.is_empty())
-            && let Some(range) = journal.unsaved.pop_first().or_else(|| journal.old.pop_first())
+            && let Some(range) = journal.next_to_save(sealing)
         {
             let export = |at| Some((at, self.hashes.as_ref()?.export(at)?));
             match self.known(range).and_then(export) {

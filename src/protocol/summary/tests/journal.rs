@@ -125,6 +125,26 @@ fn a_crash_after_any_round_leaves_the_summary_of_its_records() {
 }
 
 #[test]
+fn what_a_catch_up_leaves_is_not_spent_on_the_next_writes() {
+    let sizes = [false, true].map(|catches_up| {
+        let (mut disk, mut entries) = (disk(), Entries::default());
+        let mut summary = entries.resumed(1, 0);
+        read_all(&mut summary, &disk);
+        if catches_up {
+            summary.catch_up();
+        }
+        entries.seal(&mut summary, if catches_up { Sealing::Usual } else { Sealing::Last });
+        let mut writes = Vec::new();
+        for hash in 1..20 {
+            write(&mut summary, &mut disk, 3, 1_000 + hash);
+            summary.seal(Sealing::Usual, &mut writes);
+        }
+        writes.iter().map(Write::bytes).sum::<usize>()
+    });
+    assert!(sizes[0] > 0 && sizes[1] < 2 * sizes[0], "{sizes:?}");
+}
+
+#[test]
 fn a_journal_counts_only_whole_and_for_the_next_process() {
     let (disk, entries) = written();
     let read = |entries: &Entries, previous| read_all(&mut entries.resumed(9, previous), &disk);
