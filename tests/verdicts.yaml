@@ -254,7 +254,7 @@ a winner that falls behind says so:
     phases: {warm_up_s: 0, measure_s: 2}
     answer: {lowest: read.p50}
     matrix: {quorum: [[1, 3], [2, 2]]}
-    faults: [{disk: {node: 3, bytes_per_s: 22000, at_s: 0}}]
+    faults: [{disk: {node: 3, bytes_per_s: 14000, at_s: 0}}]
     repeats: 3
 
 a closed loop shows a small difference in throughput:

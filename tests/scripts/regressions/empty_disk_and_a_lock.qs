@@ -68,7 +68,7 @@ stored n2 k1
  21100.600 ms  n2 hears n5
  21101.300 ms  n3 hears n2, n4 hears n2
  21101.500 ms  n2 hears n3 n4
- 21101.500 ms  n2 has read its data from the other owners
+ 21101.950 ms  n2 has read its data from the other owners
  21104.600 ms  n2 hears n1
  21104.800 ms  n1 hears n2
  51025.900 ms  n4 get k1: ann (quorum, 2 of 3) after 0.400 ms

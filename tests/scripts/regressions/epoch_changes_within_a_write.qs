@@ -61,6 +61,6 @@ n3 holds k2: new (n3 at 5710.550 ms); record 920c
   9796.350 ms  n3 lives in epoch 3
   9796.350 ms  n3 hears n1 n2
   9796.550 ms  n1 hears n3, n2 hears n3
- 11797.500 ms  n3 has read its data from the other owners
+ 11797.950 ms  n3 has read its data from the other owners
  12800.000 ms  n4 marks n3 down
 129796.350 ms  n1 get k2: new (all, 3 of 3) after 0.400 ms

@@ -53,17 +53,17 @@ status n1
  16140.860 ms  n3 hears n1
  16180.500 ms  n2 hears n1 n3, n3 hears n1 n2
  16180.700 ms  n1 hears n2 n3
- 16270.280 ms  n1 lives in epoch 7
- 16270.480 ms  n2 lives in epoch 7
- 16270.480 ms  n2 has read its data from the other owners
- 16270.480 ms  n3 lives in epoch 7
- 16270.480 ms  n3 has read its data from the other owners
- 16590.344 ms  n3 lives in epoch 8
- 16590.544 ms  n1 lives in epoch 8
- 16590.544 ms  n2 lives in epoch 8
- 17184.069 ms  n1 has read its data from the other owners
- 17233.267 ms  n1 lives in epoch 9
- 17233.467 ms  n2 lives in epoch 9
- 17233.467 ms  n3 lives in epoch 9
+ 16262.165 ms  n1 lives in epoch 7
+ 16262.365 ms  n2 lives in epoch 7
+ 16262.365 ms  n2 has read its data from the other owners
+ 16262.365 ms  n3 lives in epoch 7
+ 16262.365 ms  n3 has read its data from the other owners
+ 16592.145 ms  n3 lives in epoch 8
+ 16592.345 ms  n1 lives in epoch 8
+ 16592.345 ms  n2 lives in epoch 8
+ 17178.735 ms  n1 has read its data from the other owners
+ 17200.714 ms  n1 lives in epoch 9
+ 17200.914 ms  n2 lives in epoch 9
+ 17200.914 ms  n3 lives in epoch 9
 n1 runs, ready, epoch 9; sees n2 up, n3 up
-n1 counts comparisons of records 16, late answers 3, refused for the storage 5
+n1 counts comparisons of records 16, late answers 4, refused for the storage 5
