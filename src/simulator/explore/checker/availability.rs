@@ -212,7 +212,8 @@ impl Checker {
             }
             _ => is_met(claim.level),
         };
-        let read_level = if is_local { Level::LocalQuorum } else { r };
+        let reads_locally = is_local && knows_several_centers(world, request.node);
+        let read_level = if reads_locally { Level::LocalQuorum } else { r };
         let is_enough = is_enough && (is_paxos || !may_read_first(sent) || is_met(read_level));
         // Across a cut between data centres, a node may have missed an epoch.
         let is_local = is_local && world.ids().all(|id| !self.is_behind(world, id));
@@ -389,6 +390,13 @@ fn budget_us(world: &World) -> u64 {
     };
     let most = world.ids().filter_map(|id| world.node(id)).map(paid).max();
     most.unwrap_or(0) * 1_000_000 / (kib_per_s << 10)
+}
+
+/// While all members are in one data centre, a local level is a plain one.
+fn knows_several_centers(world: &World, id: NodeId) -> bool {
+    let Some(state) = world.node(id).map(Node::cluster_state) else { return true };
+    let mut centers = state.members.iter().map(|it| world.config().location(it.id));
+    centers.next().is_some_and(|first| centers.any(|it| it != first))
 }
 
 /// Whether it removes what a read finds.

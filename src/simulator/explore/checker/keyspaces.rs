@@ -25,8 +25,9 @@ pub struct Keyspaces {
     pub open: BTreeMap<ClientTag, SentRequest>,
     /// When some member last had each prefix fenced.
     fenced_us: BTreeMap<String, u64>,
-    /// Those that were fenced for a drop, or purged.
-    emptied: BTreeSet<String>,
+    /// Those at which a scan may have to wait: they were fenced for a drop, or purged, or have a
+    /// key that may need a repair.
+    stop_scans: BTreeSet<String>,
     /// The epoch of the latest fence, and when it began.
     latest: (u64, u64),
     /// Requests that may have got the levels from before or after an alteration.
@@ -46,9 +47,8 @@ impl Keyspaces {
         let mut since = self.fenced_us.iter().filter(|(_, us)| **us >= sent.at_us);
         let subject = sent.request.operation.subject(&sent.request.key);
         let is_scan = matches!(sent.request.operation, Operation::Scan(_));
-        // A scan cannot pass a prefix that is being dropped or purged.
         let is_wider = |prefix: &String| {
-            is_scan && prefix.as_bytes().starts_with(subject) && self.emptied.contains(prefix)
+            is_scan && prefix.as_bytes().starts_with(subject) && self.stop_scans.contains(prefix)
         };
         since.any(|(prefix, _)| subject.starts_with(prefix.as_bytes()) || is_wider(prefix))
     }
@@ -220,11 +220,21 @@ impl Checker {
                 self.marks.insert("a keyspace was refused");
                 continue;
             }
-            self.keyspaces.fenced_us.insert(creation.keyspace.prefix.clone(), world.now_us());
+            let prefix = &creation.keyspace.prefix;
+            self.keyspaces.fenced_us.insert(prefix.clone(), world.now_us());
+            if !self.keyspaces.stop_scans.contains(prefix) && self.has_key_in(prefix) {
+                self.keyspaces.stop_scans.insert(prefix.clone());
+            }
             if node.epoch() > self.keyspaces.latest.0 {
                 self.keyspaces.latest = (node.epoch(), world.now_us());
             }
         }
+    }
+
+    fn has_key_in(&self, prefix: &str) -> bool {
+        let written = self.keys.iter().filter(|it| !it.1.writes.is_empty()).map(|it| it.0);
+        let mut known = written.chain(self.linearizable.keys()).chain(self.sets.keys());
+        known.any(|key| key.starts_with(prefix.as_bytes()))
     }
 
     fn note_drop(&mut self, world: &World, node: &Node) {
@@ -233,7 +243,7 @@ impl Checker {
         let purges = agreed.purges.iter().filter(|_| node.is_purging()).map(|it| &it.prefix);
         for prefix in fence.map(|it| &it.keyspace.prefix).chain(purges) {
             self.keyspaces.fenced_us.insert(prefix.clone(), world.now_us());
-            self.keyspaces.emptied.insert(prefix.clone());
+            self.keyspaces.stop_scans.insert(prefix.clone());
         }
     }
 

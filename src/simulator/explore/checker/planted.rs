@@ -7,7 +7,10 @@ use crate::explore::excuses::{Check, Excuse, Ledger};
 use crate::log::Log;
 use crate::scenario::{Observer, Player, ScenarioError, Script, SentRequest, Statement};
 use crate::world::{SimOutput, World};
-use quorate_api::{Failure, Reply};
+use quorate_api::{Failure, Operation, Reply};
+
+/// A scan has no name, so it is `stuck` if it has this limit.
+const STUCK: u32 = 77;
 
 /// A request `as=stale` gets the reply of the last one `as=old`. One `as=stuck` times out,
 /// and one `as=refused` is refused. A read `as=short` lacks the value `unseen`.
@@ -37,7 +40,11 @@ impl Observer for Forger {
     ) -> Result<(), String> {
         let mut output = output.clone();
         if let SimOutput::Reply { reply, .. } = &mut output {
-            match sent.and_then(|it| it.request.name.as_deref()) {
+            let name = sent.and_then(|it| match &it.request.operation {
+                Operation::Scan(scan) if scan.limit == STUCK => Some("stuck"),
+                _ => it.request.name.as_deref(),
+            });
+            match name {
                 Some("old") => self.old = Some(reply.clone()),
                 Some("stale") => *reply = self.old.clone().unwrap(),
                 Some("short") => {
@@ -244,6 +251,33 @@ fn a_cluster_that_is_founded_anew_hides_nothing_before_or_after() {
 fn a_recorded_loss_excuses_no_failure_of_other_keys() {
     let text = with_lost_disks("n=3", "put n1 k v", &[1, 2], "tick 10s; get n3 k as=stuck");
     assert_eq!(broken(&text), Some(Invariant::Availability), "{text}");
+}
+
+#[test]
+fn a_local_delete_in_a_single_data_center_needs_the_replicas_of_a_read_and_no_more() {
+    let found = |members: u8, r: &str, name: &str| {
+        broken(&format!(
+            "cluster nodes=5 locations=east:3,west:2 members={members} n={members} \
+             keyspace.1=\"s conflict=vector_clock r={r} w=local_one\"; tick 1s; crash n2; \
+             crash n4; crash n5; tick 10s; delete n3 s1 as={name}"
+        ))
+    };
+    assert_eq!(found(3, "3", "new"), None);
+    for (members, r) in [(3, "2"), (5, "5")] {
+        let expected = [None, Some(Invariant::Availability)];
+        assert_eq!(["new", "stuck"].map(|name| found(members, r, name)), expected, "{members}");
+    }
+}
+
+#[test]
+fn a_fence_excuses_a_wider_scan_only_if_its_prefix_has_a_key() {
+    let found = |key: &str| {
+        broken(&format!(
+            "cluster nodes=3 commit=constant(50ms) read=constant(50ms); tick 10s; put n1 {key} v; \
+             keyspace n1 s conflict=or_set; tick 400ms; scan n2 limit={STUCK}"
+        ))
+    };
+    assert_eq!(["s1", "k1"].map(found), [None, Some(Invariant::Availability)]);
 }
 
 #[test]
