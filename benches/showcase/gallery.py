@@ -17,7 +17,7 @@ UP = "../.."
 def build(showcase: Path) -> str:
     runs = [read_json(it.record(showcase))["provenance"] for it in GALLERY]
     builds = sorted({build_of(it) for it in runs})
-    machines = sorted({machine_of(it) for it in runs if it["file_system"] != "simulated"})
+    machines = sorted({machine_of(it) for it in runs if it["file_system"] != "simulated disks"})
     return f"Measured with {'; '.join(builds)}, on {'; '.join(machines)}."
 
 

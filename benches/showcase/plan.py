@@ -28,14 +28,14 @@ GALLERY = [
         figures=("answer.png", "load.png"),
     ),
     Shipped("selection", 1, ()),
-    Shipped("replication", 4, (), figures=("answer.png", "repair.png")),
+    Shipped("replication", 5, (), figures=("answer.png", "repair.png")),
     Shipped("retry_storm", 4.5, ()),
     Shipped("fan_out", 0.5, ()),
-    Shipped("reference", 2, (), each("--set", "repeats=3")),
+    Shipped("reference", 3, ()),
     Shipped("availability", 1, ()),
     Shipped("conflict", 2, ()),
     Shipped("compaction", 2.8, ()),
-    Shipped("compaction_large", 10, (), each("--set", "repeats=1", "matrix.operations=[800000]")),
+    Shipped("compaction_large", 13, (), each("--set", "repeats=1", "matrix.operations=[800000]")),
     Shipped("detection", 4, ()),
     Shipped(
         "cassandra_node",
@@ -44,7 +44,7 @@ GALLERY = [
         each("--only", "sync=always", "workload=a", "workload=c", "mode=closed"),
         figures=("answer.png", "cpu.png"),
     ),
-    Shipped("cassandra_kill", 6.5, CASSANDRA, each("--set", "phases.measure_s=60")),
+    Shipped("cassandra_kill", 9, CASSANDRA, each("--set", "phases.measure_s=60")),
 ]
 
 CLUSTER = {"nodes": 3, "fresh": "when_needed", "replication": {"n": 3, "r": 2, "w": 2}}
@@ -99,7 +99,7 @@ CURVES = {
     "Redis Cluster, durable": curve("durable", 2.4, "redis-server", target=DURABLE),
     "Redis Cluster, asynchronous": curve("async", 2.4, "redis-server", target=ASYNCHRONOUS),
     "etcd": curve("etcd", 2.6, "etcd", target="etcd"),
-    "Cassandra": curve("cassandra", 5.5, *CASSANDRA, target="cassandra", prime_s=900),
+    "Cassandra": curve("cassandra", 10, *CASSANDRA, target="cassandra", prime_s=900),
 }
 LINEARIZABLE = {**CLUSTER, "replication": {"n": 3, "linearizable": ["user"]}}
 PROTOCOLS = {

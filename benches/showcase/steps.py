@@ -44,6 +44,11 @@ class Build:
         checksum = hashlib.sha256(binary.read_bytes()).hexdigest()[:8]
         return Build(binary, found[1], found[2], work / f"{found[2]}-{checksum}")
 
+    def publish(self, content: bytes, target: Path) -> None:
+        """A run records the path of its binary, but readers know the program as `quorate`."""
+        target.parent.mkdir(parents=True, exist_ok=True)
+        target.write_bytes(content.replace(bytes(self.binary), b"quorate"))
+
 
 def call(command: Sequence[str | Path], folder: Path, allowed: Sequence[int] = (0,)) -> str:
     """What a command prints. Its progress goes to the terminal."""
@@ -84,11 +89,10 @@ class Step(ABC):
         """The published file that names the build under `provenance`."""
         return showcase / f"performance/{self.name}.json"
 
-    def publish_as(self, file: Path, facts: dict[str, Any], showcase: Path) -> None:
+    def publish_as(self, build: Build, file: Path, facts: dict[str, Any], showcase: Path) -> None:
         record = self.record(showcase)
-        record.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(file, record.with_suffix(file.suffix))
-        record.write_text(json.dumps(facts, indent=2) + "\n")
+        build.publish(file.read_bytes(), record.with_suffix(file.suffix))
+        build.publish(f"{json.dumps(facts, indent=2)}\n".encode(), record)
 
     @abstractmethod
     def definition(self) -> object: ...
@@ -167,8 +171,7 @@ class Shipped(Experiment):
         if target.exists():
             shutil.rmtree(target)
         for file in files:
-            (target / file).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(run / file, target / file)
+            build.publish((run / file).read_bytes(), target / file)
 
 
 @dataclass(frozen=True)
@@ -196,7 +199,7 @@ class Speed(Experiment):
     def publish(self, build: Build, showcase: Path) -> None:
         run = self.result(build)
         facts = {**read_json(run / "run.json"), "fields": self.fields}
-        self.publish_as(run / "tidy/trials.csv", facts, showcase)
+        self.publish_as(build, run / "tidy/trials.csv", facts, showcase)
 
 
 @dataclass(frozen=True)
@@ -219,7 +222,7 @@ class Tool(Step):
 
     def publish(self, build: Build, showcase: Path) -> None:
         facts = {"provenance": {"version": build.version, "commit": build.commit}}
-        self.publish_as(max(self.folder(build).glob(self.writes)), facts, showcase)
+        self.publish_as(build, max(self.folder(build).glob(self.writes)), facts, showcase)
 
 
 @dataclass(frozen=True)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -101,6 +102,16 @@ class Plan(InFolder):
 
 
 class Running(InFolder):
+    def test_a_published_command_does_not_depend_on_the_name_of_the_binary(self) -> None:
+        binary = Path(shutil.copy(BINARY, self.root / "candidate"))
+        build = Build.of(binary, self.root / "work")
+        step = Shipped("fan_out", 0, (), ("--set", "repeats=1"))
+        step.measure(build)
+        step.publish(build, self.root)
+        command = read_json(self.root / "fan_out/run.json")["provenance"]["command"]
+        self.assertEqual(command, "quorate experiment fan_out --set 'repeats=1'")
+        self.assertNotIn("candidate", (self.root / "fan_out/summary.txt").read_text())
+
     def test_a_run_that_was_cut_off_is_resumed_and_published_once(self) -> None:
         line = [
             sys.executable,
