@@ -6,7 +6,7 @@
 #
 # Expected: W = 1 writes fastest, but has stale reads and loses writes with the disk. W = 3 refuses
 # all writes while the node is away. Without blocking read repair, reads never wait for a write,
-# but can go back to an older value. Paxos ignores that setting, gives up nothing, and is slowest.
+# but can go back to an older value. Paxos ignores that setting, and pays only in latency.
 name: replication
 question: What does each way to replicate cost, and what does it give up?
 answer: {lowest: write.p50, where: [durability, fresh_reads, "failed < 1%"]}

@@ -87,7 +87,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload:
   base: a
   request_distribution: uniform
@@ -144,3 +144,4 @@ figures:
   - lost_writes
   - longest_outage_s
   - write.p99
+  title: Availability while nodes crash in turn

@@ -86,7 +86,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 network:
   delay: uniform(100us, 300us)
   loss: 0.0

@@ -85,7 +85,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
     memory_mib: 1536
 workload:
   base: a
@@ -102,7 +102,7 @@ load:
 phases:
   settle_s: 2.0
   warm_up_s: 3.0
-  measure_s: 80.0
+  measure_s: 60.0
 matrix:
   target:
   - quorate
@@ -120,10 +120,13 @@ measure:
 figures:
 - kind: timeline
   "y":
-  - rate
-  - all.p99
+  - failed
+  - read.p99
+  - write.p99
   by:
   - target
-# This run was primed with 400000 requests, and not until its cost was steady.
+  rename:
+    cassandra: Cassandra
+  title: One of three nodes crashes and returns
 prime_s: 900.0
 # matrix.target with its defaults: {"cassandra":{"servers":[],"keyspace":"quorate","user":"","password_file":"","tls_ca":"","timestamps":"client","home":"","config":{},"jvm_options":[]}}

@@ -1,5 +1,8 @@
 name: cassandra_node
 question: How do one quorate node and one Cassandra node compare?
+answer:
+  cheapest: cpu_us_per_op
+  where: failed < 0.1%
 seed: 29
 backend: processes
 cluster:
@@ -82,7 +85,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
     memory_mib: 1536
 workload: a
 records: 100000
@@ -95,7 +98,7 @@ load:
 phases:
   settle_s: 0.5
   warm_up_s: 1.0
-  measure_s: 6.0
+  measure_s: 10.0
 matrix:
   engine.lsm.sync:
   - always
@@ -110,7 +113,9 @@ matrix:
   load:
   - rate: 500
   - mode: closed
-    outstanding: 8
+    outstanding: 4
+  - mode: closed
+    outstanding: 16
   - mode: closed
     outstanding: 64
 repeats: 3
@@ -120,21 +125,34 @@ targets: []
 faults: []
 only:
 - engine.lsm.sync=always
+- workload=a
+- workload=c
+- mode=closed
 measure:
 - storage
 figures:
 - x: rate
   "y":
-  - all.p99
+  - read.p99
+  - write.p99
   by:
   - target
+  - metric
   panels:
-  - sync
   - workload
+  - sync
+  where:
+  - mode=closed
   x_scale: log
   y_scale: log
-  width_cm: 17.0
-  columns: 3
+  rename:
+    cassandra: Cassandra
+    ycsb_a: YCSB A
+    ycsb_b: YCSB B
+    ycsb_c: YCSB C
+  y_label: p99 (ms)
+  title: Latency against throughput
+  columns: 1
 - name: cpu
   x: rate
   "y":
@@ -142,12 +160,17 @@ figures:
   by:
   - target
   panels:
-  - sync
   - workload
+  - sync
   x_scale: log
   y_scale: log
-  width_cm: 17.0
-  columns: 3
+  rename:
+    cassandra: Cassandra
+    closed: closed loop
+    open: open loop
+    ycsb_a: YCSB A
+    ycsb_b: YCSB B
+    ycsb_c: YCSB C
 - name: footprint
   "y":
   - disk_mib
@@ -155,4 +178,5 @@ figures:
   where:
   - outstanding=64
 prime_s: 900.0
+for_each: sync
 # matrix.target with its defaults: {"cassandra":{"servers":[],"keyspace":"quorate","user":"","password_file":"","tls_ca":"","timestamps":"client","home":"","config":{},"jvm_options":[]}}

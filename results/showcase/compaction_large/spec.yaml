@@ -87,7 +87,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload:
   base: a
   proportions:
@@ -110,7 +110,7 @@ phases:
   measure_s: 900.0
 matrix:
   operations:
-  - 1200000
+  - 800000
   strategies.compaction:
   - leveled:
       level_ratio: 2

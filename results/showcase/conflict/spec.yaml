@@ -85,7 +85,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload: shared_count
 records: 20
 load:
@@ -114,4 +114,16 @@ targets: []
 faults: []
 measure:
 - promises
+figures:
+- x: outstanding
+  "y":
+  - lost_updates_share
+  - siblings_per_read
+  - metadata_bytes
+  - rate
+  by:
+  - conflict
+  rename:
+    crdt type g_counter: crdt (g_counter)
+  title: Lost updates, and the cost of preventing them
 # matrix.strategies.conflict with its defaults: {"vector_clock":{"max_siblings":100,"prune_above":8}}

@@ -68,7 +68,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload: a
 records: 1000
 load:
@@ -265,6 +265,13 @@ targets: []
 faults: []
 measure:
 - detection
+figures:
+- kind: tradeoff
+  x: mistakes_per_peer_hour
+  "y":
+  - detection_time_s
+  y_scale: log
+  height_cm: 11.0
 # matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":0.56,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
 # matrix.strategies.detection with its defaults: {"nfd_e":{"interval_ms":100,"margin_ms":30,"window":32,"silence_ms":10000}}
 # matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":10.0,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}

@@ -87,7 +87,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 network:
   delay: constant(100us)
   loss: 0.0
@@ -140,6 +140,4 @@ figures:
   rename:
     hedge_ms 1000: Not hedged
     hedge_ms 2: Hedged after 2 ms
-  title: The tail of reads by their number of keys (simulated)
-  width_cm: 17.0
-  columns: 3
+  title: The tail of reads by their number of keys

@@ -85,7 +85,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload:
   base: a
   request_distribution: uniform
@@ -102,7 +102,7 @@ load:
 phases:
   settle_s: 0.0
   warm_up_s: 0.5
-  measure_s: 6.5
+  measure_s: 8.0
 matrix:
   strategies.partitioning:
   - vnodes:
@@ -116,39 +116,56 @@ matrix:
   - hash_slots:
       slots: 256
       balance: all
-repeats: 6
+  - maglev:
+      entries: 809
+  - copysets:
+      scatter_width: 2
+      slots: 512
+  - bounded_load:
+      epsilon_percent: 5
+repeats: 3
 retry_disturbed: 0
 targets: []
 faults:
 - join:
     at_s: 0.2
+figures:
+- "y":
+  - balance
+  - moved_share
+  - streamed_mib
+  - moving_p99_ms
+  rename:
+    bounded_load: bounded_load, 5 %
+    copysets: copysets, width 2
+    hash_slots slots 16384: 16,384 slots
+    hash_slots slots 256: 256 slots
+    "hash_slots slots 256, balance all": 256 slots, balanced
+    maglev: maglev, 809 entries
+    vnodes per_node 16: 16 vnodes
+    vnodes per_node 256: 256 vnodes
+  title: Balance and the cost of a join
 # matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":2529881697}}
 # matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":2740370992}}
 # matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":2238917092}}
 # matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":256,"seed":3985014266}}
 # matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":1500762343,"balance":"all"}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":1342292948}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":28618963}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":256,"seed":1490052457}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":1125649053,"balance":"all"}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":479670636}}
+# matrix.strategies.partitioning with its defaults: {"copysets":{"scatter_width":2,"slots":512,"seed":1342292948}}
+# matrix.strategies.partitioning with its defaults: {"maglev":{"entries":809,"seed":28618963}}
+# matrix.strategies.partitioning with its defaults: {"bounded_load":{"epsilon_percent":5,"slots":1024,"per_node":16,"seed":1490052457}}
+# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":1125649053}}
+# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":479670636}}
 # matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":256,"seed":343484387}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":3459582665,"balance":"all"}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":1777434337}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":3347175727}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":352737294}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":256,"seed":1753711262}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":3413723322}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":2344263804,"balance":"all"}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":3798145079}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":4025843656}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":2505043144}}
+# matrix.strategies.partitioning with its defaults: {"copysets":{"scatter_width":2,"slots":512,"seed":3459582665}}
+# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":1777434337}}
+# matrix.strategies.partitioning with its defaults: {"bounded_load":{"epsilon_percent":5,"slots":1024,"per_node":16,"seed":3347175727}}
+# matrix.strategies.partitioning with its defaults: {"maglev":{"entries":809,"seed":352737294}}
+# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":1753711262,"balance":"all"}}
+# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":256,"seed":3413723322}}
+# matrix.strategies.partitioning with its defaults: {"maglev":{"entries":809,"seed":2344263804}}
+# matrix.strategies.partitioning with its defaults: {"copysets":{"scatter_width":2,"slots":512,"seed":3798145079}}
+# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":4025843656}}
+# matrix.strategies.partitioning with its defaults: {"bounded_load":{"epsilon_percent":5,"slots":1024,"per_node":16,"seed":2505043144}}
 # matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":2876102143,"balance":"all"}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":3230784773}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":256,"seed":3206308620}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":3060691977}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":1661595960}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":256,"seed":2783868280}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":3873395455,"balance":"all"}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":1568039919}}
-# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":16384,"hash_tags":true,"seed":1802558419}}
+# matrix.strategies.partitioning with its defaults: {"hash_slots":{"slots":256,"hash_tags":true,"seed":3230784773}}
+# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":3206308620}}

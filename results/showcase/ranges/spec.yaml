@@ -1,5 +1,5 @@
 name: ranges
-question: What do key ranges gain on scans, and what do they lose on sequential inserts?
+question: What do key ranges gain on scans, and what do they lose if the load is uneven?
 answer:
   lowest: request_messages_per_operation
   where: request_imbalance < 2
@@ -68,14 +68,14 @@ cluster:
       separate_values_kib: 0
   timing:
     read_timeout_ms: 5000
-    write_timeout_ms: 2000
+    write_timeout_ms: 500
     hedge_ms: 50
-    heartbeat_interval_ms: 1000
+    heartbeat_interval_ms: 200
     heartbeat_peers: 32
     failed_after_ms: 600000
     judge_interval_ms: 100
     pause_guard_intervals: 1
-    gossip_interval_ms: 1000
+    gossip_interval_ms: 100
     max_clock_drift_ms: 10000
     tombstone_grace_ms: 3600000
   limits:
@@ -85,7 +85,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload: a
 records: 50000
 load:
@@ -111,24 +111,54 @@ matrix:
     zero_padding: 10
     field_count: 1
     field_length: 100
+  - name: hot_range
+    proportions:
+      read: 0.5
+      update: 0.5
+    request_distribution:
+      hotspot:
+        data_fraction: 0.01
+        operation_fraction: 0.9
+    insert_order: ordered
+    zero_padding: 10
+    field_count: 1
+    field_length: 100
   strategies.partitioning:
   - vnodes
   - ranges
-repeats: 5
+repeats: 4
 retry_disturbed: 2
 targets: []
 faults: []
+only:
+- workload=e
+- workload=sequential_inserts
 measure:
 - messages
 figures:
-- x: node_rank
+- x: workload
+  "y":
+  - request_messages_per_operation
+  - request_imbalance
+  by:
+  - partitioning
+  rename:
+    hot_range: Hot range
+    sequential_inserts: Sequential inserts
+    ycsb_e: Scans (YCSB E)
+  title: Messages and balance, by hash or by range
+- name: load
+  x: node_rank
   "y":
   - relative_load
-  - cpu_s
   by:
   - partitioning
   panels:
   - workload
+  rename:
+    hot_range: Hot range
+    sequential_inserts: Sequential inserts
+    ycsb_e: Scans (YCSB E)
 - name: cost
   "y":
   - all.p50
@@ -151,7 +181,3 @@ for_each: workload
 # matrix.strategies.partitioning with its defaults: {"ranges":{"splits":["user10316","user106615","user10979","user1128","user11607","user119448","user12263","user126","user12925","user13248","user135797","user13867","user14198","user14535","user1485125","user1518","user15505","user15835","user16151","user164912","user16814","user17103","user174266","user1774","user18075","user1839","user187328","user19062","user19362","user1970414","user20017","user2037","user2068","user2100136","user21318","user2162","user2195","user2228","user22617","user22945","user2326","user23596","user2392","user24248","user24576","user24901","user2523022","user25544","user25866","user26223","user26524","user26845","user27177","user27495","user27822","user28151","user28481","user28797","user29108","user29446","user29763","user30123","user30422","user3077","user31086","user313971","user31765","user32072","user32389","user32697","user33034","user33338","user33655","user33999","user34326","user34649","user34969","user35294","user35638","user35956","user3628247","user366117","user36903","user3722686","user37568","user37898","user38212","user38528","user38865","user39181","user39513","user39849","user40155","user40475","user4078","user41124","user41453","user41781","user42103","user42407","user42739","user43047","user433825","user43712","user44018","user44331","user44649","user44993","user45311","user4564","user459725","user46292","user4662004","user46949","user473","user47623","user4794298","user4826119","user48585","user48908","user4924","user49569","user49886","user50195","user5053","user50852","user51175","user51507","user5183","user52156","user5246","user52789","user53139","user53455","user53773","user54095","user5442","user54747","user55056","user5539","user55703","user5602","user56337","user56668","user56997","user57306","user57654","user57968","user58285","user58634","user589483","user59288","user59598","user59926","user60255","user60571","user60908","user61219","user6155","user61857","user62189","user62519","user628433","user63168","user63482","user63798","user64124","user644442","user64785","user65103","user65426","user65738","user66055","user66404","user66714","user67059","user67374","user676858","user68002","user683471","user686797","user69006","user69328","user6966","user69985","user7032","user70652","user7096","user71267","user715857","user71923","user72244","user72565","user729052","user73214","user73532","user73846","user742172","user7451","user74837","user75162","user75476","user75817","user7614835","user764732","user76803","user77095","user77417","user7774258","user7807","user7839","user78711","user790444","user79341","user7967166","user80016","user803359","user80657","user80987","user8131383","user8165","user81974","user823074","user826349","user82947","user83254","user835836","user83926","user8424","user84579","user84895","user8522009","user85567","user85882","user86217","user86528","user8684","user87165","user87491","user87829","user88136","user88473","user88789","user89112","user894534","user89775","user9009","user90406","user907294","user910628","user91395","user91732","user9204","user9357","user9679"],"seed":1271408277}}
 # matrix.strategies.partitioning with its defaults: {"ranges":{"splits":["user0000000195","user000000039","user0000000585","user0000000781","user0000000976","user0000001171","user0000001367","user0000001562","user0000001757","user0000001953","user0000002148","user0000002343","user0000002539","user0000002734","user0000002929","user0000003125","user000000332","user0000003515","user000000371","user0000003906","user0000004101","user0000004296","user0000004492","user0000004687","user0000004882","user0000005078","user0000005273","user0000005468","user0000005664","user0000005859","user0000006054","user000000625","user0000006445","user000000664","user0000006835","user0000007031","user0000007226","user0000007421","user0000007617","user0000007812","user0000008007","user0000008203","user0000008398","user0000008593","user0000008789","user0000008984","user0000009179","user0000009375","user000000957","user0000009765","user000000996","user0000010156","user0000010351","user0000010546","user0000010742","user0000010937","user0000011132","user0000011328","user0000011523","user0000011718","user0000011914","user0000012109","user0000012304","user00000125","user0000012695","user000001289","user0000013085","user0000013281","user0000013476","user0000013671","user0000013867","user0000014062","user0000014257","user0000014453","user0000014648","user0000014843","user0000015039","user0000015234","user0000015429","user0000015625","user000001582","user0000016015","user000001621","user0000016406","user0000016601","user0000016796","user0000016992","user0000017187","user0000017382","user0000017578","user0000017773","user0000017968","user0000018164","user0000018359","user0000018554","user000001875","user0000018945","user000001914","user0000019335","user0000019531","user0000019726","user0000019921","user0000020117","user0000020312","user0000020507","user0000020703","user0000020898","user0000021093","user0000021289","user0000021484","user0000021679","user0000021875","user000002207","user0000022265","user000002246","user0000022656","user0000022851","user0000023046","user0000023242","user0000023437","user0000023632","user0000023828","user0000024023","user0000024218","user0000024414","user0000024609","user0000024804","user0000025","user0000025195","user000002539","user0000025585","user0000025781","user0000025976","user0000026171","user0000026367","user0000026562","user0000026757","user0000026953","user0000027148","user0000027343","user0000027539","user0000027734","user0000027929","user0000028125","user000002832","user0000028515","user000002871","user0000028906","user0000029101","user0000029296","user0000029492","user0000029687","user0000029882","user0000030078","user0000030273","user0000030468","user0000030664","user0000030859","user0000031054","user000003125","user0000031445","user000003164","user0000031835","user0000032031","user0000032226","user0000032421","user0000032617","user0000032812","user0000033007","user0000033203","user0000033398","user0000033593","user0000033789","user0000033984","user0000034179","user0000034375","user000003457","user0000034765","user000003496","user0000035156","user0000035351","user0000035546","user0000035742","user0000035937","user0000036132","user0000036328","user0000036523","user0000036718","user0000036914","user0000037109","user0000037304","user00000375","user0000037695","user000003789","user0000038085","user0000038281","user0000038476","user0000038671","user0000038867","user0000039062","user0000039257","user0000039453","user0000039648","user0000039843","user0000040039","user0000040234","user0000040429","user0000040625","user000004082","user0000041015","user000004121","user0000041406","user0000041601","user0000041796","user0000041992","user0000042187","user0000042382","user0000042578","user0000042773","user0000042968","user0000043164","user0000043359","user0000043554","user000004375","user0000043945","user000004414","user0000044335","user0000044531","user0000044726","user0000044921","user0000045117","user0000045312","user0000045507","user0000045703","user0000045898","user0000046093","user0000046289","user0000046484","user0000046679","user0000046875","user000004707","user0000047265","user000004746","user0000047656","user0000047851","user0000048046","user0000048242","user0000048437","user0000048632","user0000048828","user0000049023","user0000049218","user0000049414","user0000049609","user0000049804"],"seed":3395905885}}
 # matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":1118338188}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":1228622605}}
-# matrix.strategies.partitioning with its defaults: {"ranges":{"splits":["user10316","user106615","user10979","user1128","user11607","user119448","user12263","user126","user12925","user13248","user135797","user13867","user14198","user14535","user1485125","user1518","user15505","user15835","user16151","user164912","user16814","user17103","user174266","user1774","user18075","user1839","user187328","user19062","user19362","user1970414","user20017","user2037","user2068","user2100136","user21318","user2162","user2195","user2228","user22617","user22945","user2326","user23596","user2392","user24248","user24576","user24901","user2523022","user25544","user25866","user26223","user26524","user26845","user27177","user27495","user27822","user28151","user28481","user28797","user29108","user29446","user29763","user30123","user30422","user3077","user31086","user313971","user31765","user32072","user32389","user32697","user33034","user33338","user33655","user33999","user34326","user34649","user34969","user35294","user35638","user35956","user3628247","user366117","user36903","user3722686","user37568","user37898","user38212","user38528","user38865","user39181","user39513","user39849","user40155","user40475","user4078","user41124","user41453","user41781","user42103","user42407","user42739","user43047","user433825","user43712","user44018","user44331","user44649","user44993","user45311","user4564","user459725","user46292","user4662004","user46949","user473","user47623","user4794298","user4826119","user48585","user48908","user4924","user49569","user49886","user50195","user5053","user50852","user51175","user51507","user5183","user52156","user5246","user52789","user53139","user53455","user53773","user54095","user5442","user54747","user55056","user5539","user55703","user5602","user56337","user56668","user56997","user57306","user57654","user57968","user58285","user58634","user589483","user59288","user59598","user59926","user60255","user60571","user60908","user61219","user6155","user61857","user62189","user62519","user628433","user63168","user63482","user63798","user64124","user644442","user64785","user65103","user65426","user65738","user66055","user66404","user66714","user67059","user67374","user676858","user68002","user683471","user686797","user69006","user69328","user6966","user69985","user7032","user70652","user7096","user71267","user715857","user71923","user72244","user72565","user729052","user73214","user73532","user73846","user742172","user7451","user74837","user75162","user75476","user75817","user7614835","user764732","user76803","user77095","user77417","user7774258","user7807","user7839","user78711","user790444","user79341","user7967166","user80016","user803359","user80657","user80987","user8131383","user8165","user81974","user823074","user826349","user82947","user83254","user835836","user83926","user8424","user84579","user84895","user8522009","user85567","user85882","user86217","user86528","user8684","user87165","user87491","user87829","user88136","user88473","user88789","user89112","user894534","user89775","user9009","user90406","user907294","user910628","user91395","user91732","user9204","user9357","user9679"],"seed":2829051798}}
-# matrix.strategies.partitioning with its defaults: {"ranges":{"splits":["user0000000195","user000000039","user0000000585","user0000000781","user0000000976","user0000001171","user0000001367","user0000001562","user0000001757","user0000001953","user0000002148","user0000002343","user0000002539","user0000002734","user0000002929","user0000003125","user000000332","user0000003515","user000000371","user0000003906","user0000004101","user0000004296","user0000004492","user0000004687","user0000004882","user0000005078","user0000005273","user0000005468","user0000005664","user0000005859","user0000006054","user000000625","user0000006445","user000000664","user0000006835","user0000007031","user0000007226","user0000007421","user0000007617","user0000007812","user0000008007","user0000008203","user0000008398","user0000008593","user0000008789","user0000008984","user0000009179","user0000009375","user000000957","user0000009765","user000000996","user0000010156","user0000010351","user0000010546","user0000010742","user0000010937","user0000011132","user0000011328","user0000011523","user0000011718","user0000011914","user0000012109","user0000012304","user00000125","user0000012695","user000001289","user0000013085","user0000013281","user0000013476","user0000013671","user0000013867","user0000014062","user0000014257","user0000014453","user0000014648","user0000014843","user0000015039","user0000015234","user0000015429","user0000015625","user000001582","user0000016015","user000001621","user0000016406","user0000016601","user0000016796","user0000016992","user0000017187","user0000017382","user0000017578","user0000017773","user0000017968","user0000018164","user0000018359","user0000018554","user000001875","user0000018945","user000001914","user0000019335","user0000019531","user0000019726","user0000019921","user0000020117","user0000020312","user0000020507","user0000020703","user0000020898","user0000021093","user0000021289","user0000021484","user0000021679","user0000021875","user000002207","user0000022265","user000002246","user0000022656","user0000022851","user0000023046","user0000023242","user0000023437","user0000023632","user0000023828","user0000024023","user0000024218","user0000024414","user0000024609","user0000024804","user0000025","user0000025195","user000002539","user0000025585","user0000025781","user0000025976","user0000026171","user0000026367","user0000026562","user0000026757","user0000026953","user0000027148","user0000027343","user0000027539","user0000027734","user0000027929","user0000028125","user000002832","user0000028515","user000002871","user0000028906","user0000029101","user0000029296","user0000029492","user0000029687","user0000029882","user0000030078","user0000030273","user0000030468","user0000030664","user0000030859","user0000031054","user000003125","user0000031445","user000003164","user0000031835","user0000032031","user0000032226","user0000032421","user0000032617","user0000032812","user0000033007","user0000033203","user0000033398","user0000033593","user0000033789","user0000033984","user0000034179","user0000034375","user000003457","user0000034765","user000003496","user0000035156","user0000035351","user0000035546","user0000035742","user0000035937","user0000036132","user0000036328","user0000036523","user0000036718","user0000036914","user0000037109","user0000037304","user00000375","user0000037695","user000003789","user0000038085","user0000038281","user0000038476","user0000038671","user0000038867","user0000039062","user0000039257","user0000039453","user0000039648","user0000039843","user0000040039","user0000040234","user0000040429","user0000040625","user000004082","user0000041015","user000004121","user0000041406","user0000041601","user0000041796","user0000041992","user0000042187","user0000042382","user0000042578","user0000042773","user0000042968","user0000043164","user0000043359","user0000043554","user000004375","user0000043945","user000004414","user0000044335","user0000044531","user0000044726","user0000044921","user0000045117","user0000045312","user0000045507","user0000045703","user0000045898","user0000046093","user0000046289","user0000046484","user0000046679","user0000046875","user000004707","user0000047265","user000004746","user0000047656","user0000047851","user0000048046","user0000048242","user0000048437","user0000048632","user0000048828","user0000049023","user0000049218","user0000049414","user0000049609","user0000049804"],"seed":415710736}}
-# matrix.strategies.partitioning with its defaults: {"vnodes":{"per_node":16,"seed":1689723568}}

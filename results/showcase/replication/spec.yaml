@@ -88,7 +88,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload:
   base: a
   field_count: 1
@@ -145,12 +145,26 @@ measure:
 figures:
 - x: cluster
   "y":
-  - read.p95
   - write.p50
+  - write.failed
   - stale_reads
-  - broken_linearizability
   - lost_writes
-  - longest_outage_s
-  by:
-  - read_repair
+  where:
+  - read_repair=blocking
+  rename:
+    all: W = 3
+    one: W = 1
+    paxos: Paxos
+    quorum: W = 2
+  title: Four ways to replicate, with one disk lost
+- name: repair
+  x: read_repair
+  "y":
+  - read.p99
+  - broken_linearizability
+  where:
+  - cluster=quorum
+  rename:
+    read_repair none: none
+  title: Read repair with R = W = 2
 for_each: read_repair

@@ -85,7 +85,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 workload:
   base: a
   proportions:
@@ -149,11 +149,19 @@ figures:
   "y":
   - rate
   by:
-  - retry
-  panels:
   - backend
+  panels:
+  - retry
+  rename:
+    budget: Retry budget
+    disk throttled dc1: ""
+    "disk throttled dc1 #2": slow disks
+    "disk throttled dc1 #3": ""
+    exponential: Exponential backoff
+    fixed: Fixed pause
+    processes: real processes
+    retry none: No retries
+    simulation: simulated
   y_label: goodput (op/s)
-  title: Goodput when the disks are slow from second 4 to 6
-  width_cm: 17.0
-  columns: 2
+  title: Goodput after a short slowdown
 tolerance: 0.2

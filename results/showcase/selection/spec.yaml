@@ -89,7 +89,7 @@ cluster:
     key_requests_per_s: 0
     disk_reserve_mib: 256
     hints_mib: 1024
-    stream_kib_per_s: 51200
+    stream_kib_per_s: 2097152
 network:
   delay: uniform(100us, 300us)
   loss: 0.0
@@ -164,7 +164,6 @@ faults: []
 figures:
 - x: selection
   "y":
-  - read.p50
   - read.p99
   - read.p99.9
   by:
@@ -172,8 +171,13 @@ figures:
   panels:
   - links
   rename:
+    healthy: healthy disks
+    hedged percentile 70: hedged at p70
+    hedged percentile 95: hedged at p95
     "home-second 0ms, home-third 0ms": Equal sites
     "home-second 10ms, home-third 40ms": Sites at 10 and 40 ms
+    slow_replica: one slow disk
+  title: The tail of reads by replica selection
 for_each:
 - links
 - faults
