@@ -2,7 +2,7 @@
 name: quorate
 
 x-container: &container
-  image: quorate:0.4.0
+  image: quorate:0.5.0
   pull_policy: never
   read_only: true
   cap_drop: [ALL]
