@@ -2,18 +2,23 @@
 //! and is never regenerated.
 
 use crate::frame::{BadFrame, Batch, Frame, Frames, Kind, single};
+use crate::internal::Question;
 use crate::{
-    Ask, Codec, HotKey, MemberStatus, MembersChange, MembersReply, StatusReply, Told, hello,
+    Ask, Codec, CompactionReport, FactorChange, HotKey, Keyspace, MemberStatus, MembersChange,
+    MembersReply, StatusReply, Told, hello,
 };
 use bytes::Bytes;
 use proptest::prelude::*;
-use quorate_api::cluster::Hello;
+use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
+use quorate_api::cluster::{COMMANDS, Hello};
+use quorate_api::order::Order;
+use quorate_api::scan::{Detail, ListRequest, Scan};
 use quorate_api::{
     Ballot, Digest, Failure, Header, KeyRequest, LastHeard, Level, MemberState, Message, Operation,
     Refused, Reply, Request,
 };
 use quorate_strategies::conflict::{
-    Answer, Attempt, Change, Payload, Record, Shown, Sibling, Version,
+    Answer, Attempt, Change, Payload, Record, SetChange, Shown, Sibling, Version,
 };
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
@@ -226,6 +231,111 @@ fn format_9_is_unchanged() {
         alone(Kind::End, "why".to_string()),
     ];
     assert_eq!(lines.concat(), include_str!("fixtures/format-9.hex"));
+}
+
+fn later_messages() -> Vec<Message> {
+    let (id, epoch, deadline_us, stand_in, for_read, syncs) = (1, 2, 3, false, true, false);
+    let request =
+        || KeyRequest { id, key: "key".into(), epoch, deadline_us, stand_in, for_read, syncs };
+    let (after, until, prefix) = ("a".into(), "u".into(), "p".into());
+    let (through, known) = (Some("t".into()), "k".into());
+    let (newer_version, refused) = (Some("n".into()), Some(Refused::NotOwner));
+    let (change, attempt) = (Box::new(Change::Set(set_change())), Attempt { actor: 4, time: 5 });
+    vec![
+        Message::Apply { request: request(), change, context: None, attempt },
+        Message::Relay { request: request(), record: tombstone(), others: [NodeId(6)].into() },
+        Message::Relayed { id, owner: NodeId(7), newer_version, refused },
+        Message::FetchMissing { id, epoch, after: "a".into(), through, known, only_gained: true },
+        Message::List(Box::new(ListRequest {
+            id,
+            epoch,
+            after,
+            until,
+            prefix,
+            limit: 8,
+            bytes: 9,
+        })),
+        Message::Listed { id, records: vec![("k".into(), "r".into())], next: Some("n".into()) },
+    ]
+}
+
+fn set_change() -> SetChange {
+    SetChange { add: vec!["a".into()], remove: vec!["r".into()] }
+}
+
+fn tombstone() -> Record {
+    Record::new(b"context", &[Sibling { version: b"v", payload: None }])
+}
+
+fn later_operations() -> Vec<Operation> {
+    let scan = |detail| Scan::new("p", 1, detail).at("c".into());
+    let mut partial = scan(Detail::Records).between("s", "e");
+    partial.partial = true;
+    let scans = [scan(Detail::Keys), scan(Detail::Values).between("s", ""), partial];
+    let atomics = [
+        (Update::Put { value: "v".into(), expiry: Expiry::Default }, Condition::Always),
+        (Update::Delete, Condition::Absent),
+        (Update::Append("a".into()), Condition::Present),
+        (Update::Add(-2), Condition::Equals("e".into())),
+        (Update::AddFloat("1.5".into()), Condition::Persistent),
+        (Update::Expire(Expiry::Never), Condition::Expiring),
+        (Update::Expire(Expiry::Keep), Condition::Extends),
+        (Update::Expire(Expiry::AfterMs(3)), Condition::Shortens),
+        (Update::Expire(Expiry::AtMs(4)), Condition::ShortensExpiring),
+        (Update::Increment(5), Condition::Always),
+    ];
+    let atomic = |(update, it)| Atomic::new(update).only_if(it).returning_previous(true).into();
+    [Operation::Restore(tombstone()), Operation::Set(set_change()), Operation::GetNewest]
+        .into_iter()
+        .chain(scans.map(|it| Operation::Scan(Box::new(it))))
+        .chain(atomics.map(atomic))
+        .collect()
+}
+
+fn orders() -> [Order; 7] {
+    [
+        Order::DropKeyspace { name: "k".into(), deletes_data: true },
+        Order::NameDataCenter { name: "d".into() },
+        Order::SetRacks { racks: [(NodeId(1), "r".into())].into() },
+        Order::AdmitDisks,
+        Order::AcknowledgeLoss { epoch: 2 },
+        Order::PlanRebalance { id: 3, window_ms: 4 },
+        Order::Rebalance { id: 5 },
+    ]
+}
+
+/// What format 9 has gained up to 0.4.0. The tests of each extension pin its bytes.
+#[test]
+fn the_frames_of_4d58bf61_are_unchanged() {
+    let (name, prefix, conflict) = ("n".into(), "p".into(), Some("c".into()));
+    let keyspace =
+        Keyspace { name, prefix, conflict, linearizable: true, r: 1, w: 2, ttl_ms: Some(3) };
+    let asks = [
+        Ask::SetFactor(FactorChange { n: "3".into(), leave: vec![4], force: true }),
+        Ask::Compact { start: true },
+        Ask::CreateKeyspace(keyspace),
+    ];
+    let error = "e".into();
+    let report =
+        CompactionReport { started: 1, finished: 2, bytes_before: 3, bytes_after: 4, error };
+    let mut hello = serde_json::from_str::<Hello>(HELLO).unwrap();
+    let mut agreement = hello.agreement.take().unwrap();
+    agreement.features.insert(COMMANDS.into());
+    let command = |order| {
+        let question = Question { ask: Ask::Status, order: Some(order), hello: hello.clone() };
+        let bytes = question.clone().encode(Some(&agreement));
+        assert_eq!(Question::decode(receive(&bytes).unwrap()).unwrap(), question);
+        format!("Ask {:x}\n", Bytes::from(bytes))
+    };
+    let lines = [
+        line(Kind::Messages, front(), &later_messages()),
+        line(Kind::Requests, 1u64, &later_operations()),
+        line(Kind::Requests, 1u64, &[Level::LocalOne, Level::LocalQuorum, Level::EachQuorum]),
+        asks.map(|ask| alone(Kind::Ask, ask)).concat(),
+        alone(Kind::Told, Told::Compaction(report)),
+        orders().map(command).concat(),
+    ];
+    assert_eq!(lines.concat(), include_str!("fixtures/format-9-4d58bf61.hex"));
 }
 
 const HELLO: &str = r#"{
