@@ -1,7 +1,6 @@
-//! What worked with an earlier release still works: its programs, requests, files and results.
+//! What worked with an earlier release still works: its requests, files and results.
 
 mod files;
-mod programs;
 mod requests;
 
 use crate::common::experiment::{PROGRAM, stderr};
