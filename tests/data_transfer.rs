@@ -231,7 +231,7 @@ fn a_backup_of_format_1_is_restored_and_a_damaged_one_writes_nothing() {
 
 #[test]
 fn the_backups_of_the_releases_are_restored() {
-    for backup in ["04b50656/backup", "e529008b/backup"] {
+    for backup in ["04b50656/backup", "e529008b/backup", "4d58bf61/backup"] {
         let (cluster, backup) = (start(1, 1, SIBLINGS), fixture().with_file_name(backup));
         ok(&cluster, &["restore", backup.to_str().unwrap()], "");
         let expected = fs::read(backup.join("expected.json")).unwrap();

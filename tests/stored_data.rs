@@ -13,6 +13,7 @@ const FIRST: &str = "bdc3949";
 const SECOND: &str = "07a06158";
 const THIRD: &str = "04b50656";
 const FOURTH: &str = "e529008b";
+const FIFTH: &str = "4d58bf61";
 const JSON: (&str, &str) = ("content-type", "application/json");
 
 struct Fixture {
@@ -147,6 +148,7 @@ fn every_engine_and_resolver_opens(release: &str) {
                 it.replace("siblings");
             }
             assert_eq!(it.cluster.log(1).contains("migration finished"), release == FIRST);
+            assert!(release != FIFTH || !it.cluster.log(1).contains("saved Merkle summary"));
         }
     }
 }
@@ -169,6 +171,11 @@ fn folders_of_format_4_open() {
 #[test]
 fn folders_with_a_saved_summary_open() {
     every_engine_and_resolver_opens(FOURTH);
+}
+
+#[test]
+fn folders_with_a_journal_of_format_1_open() {
+    every_engine_and_resolver_opens(FIFTH);
 }
 
 #[test]
@@ -211,7 +218,7 @@ fn changed_members_locks_and_hints_of_format_3_survive() {
 
 #[test]
 fn changed_members_locks_and_hints_of_format_4_survive() {
-    [THIRD, FOURTH].into_iter().for_each(changed_members_locks_and_hints_survive);
+    [THIRD, FOURTH, FIFTH].into_iter().for_each(changed_members_locks_and_hints_survive);
 }
 
 fn changed_members_locks_and_hints_survive(release: &str) {
@@ -235,7 +242,7 @@ fn changed_members_locks_and_hints_survive(release: &str) {
 
 #[test]
 fn restored_snapshots_open() {
-    for release in [FIRST, SECOND, THIRD, FOURTH] {
+    for release in [FIRST, SECOND, THIRD, FOURTH, FIFTH] {
         for (removed, target) in [("n1", "n1"), ("n1", "n1/engine"), ("n1/engine", "n1")] {
             let mut it = Fixture::new(release, "lsm-vector_clock", 1);
             it.run("engine verify snapshot1");
@@ -325,7 +332,7 @@ fn writes_of_the_first_release_to_a_newer_btree_are_kept() {
 
 #[test]
 fn engine_commands_take_both_formats_and_client_keys() {
-    for release in [FIRST, SECOND, THIRD, FOURTH] {
+    for release in [FIRST, SECOND, THIRD, FOURTH, FIFTH] {
         let it = Fixture::new(release, "lsm-lww", 1);
         assert!(it.run("engine verify n1").ends_with("no damage found\n"));
         it.run("engine snapshot n1 copy");
@@ -351,7 +358,7 @@ fn engine_commands_take_both_formats_and_client_keys() {
 
 #[test]
 fn stopped_folders_export_what_their_nodes_serve_even_with_a_damaged_identity() {
-    let folders = [SECOND, THIRD, FOURTH].map(|release| (release, "lsm-vector_clock"));
+    let folders = [SECOND, THIRD, FOURTH, FIFTH].map(|release| (release, "lsm-vector_clock"));
     let others = [(SECOND, "hash-pn_counter"), (THIRD, "btree-lww"), (FOURTH, "keyspaces")];
     for (release, name) in folders.into_iter().chain(others) {
         let (mut served, stopped) =
@@ -369,7 +376,7 @@ fn stopped_folders_export_what_their_nodes_serve_even_with_a_damaged_identity() 
 
 #[test]
 fn keyspaces_and_sets_open() {
-    for release in ["0.2.0", THIRD, FOURTH] {
+    for release in ["0.2.0", THIRD, FOURTH, FIFTH] {
         let mut it = Fixture::new(release, "keyspaces", 1);
         it.cluster.start_all();
         it.check("answers");
@@ -386,8 +393,13 @@ fn keyspaces_and_sets_open() {
 
 #[test]
 fn ranges_racks_changed_keyspaces_and_summaries_survive() {
-    let mut it = Fixture::new(FOURTH, "cluster-maintained", 3);
+    let it = Fixture::new(FOURTH, "cluster-maintained", 3);
     assert!(it.nodes().all(|node| it.cluster.data_path(node).join("summary").exists()));
+    maintenance_survives(it);
+    maintenance_survives(Fixture::new(FIFTH, "cluster-maintained", 3));
+}
+
+fn maintenance_survives(mut it: Fixture) {
     it.cluster.start_all();
     it.check("answers");
     assert_eq!(it.get("gone:1")["status"], 404);
@@ -400,4 +412,14 @@ fn ranges_racks_changed_keyspaces_and_summaries_survive() {
     for log in it.nodes().map(|node| it.cluster.log(node)) {
         assert!(!log.contains("saved Merkle summary"), "{log}");
     }
+}
+
+#[test]
+fn the_placement_of_a_rebalance_survives() {
+    let mut it = Fixture::new(FIFTH, "cluster-rebalanced", 3);
+    it.cluster.start_all();
+    it.check("answers");
+    let status = it.cluster.request(1, "GET", "/v1/status", &[], b"").json();
+    let shares = status["members"].as_array().unwrap().iter().map(|it| &it["owns_any"]);
+    assert_eq!(json!(Vec::from_iter(shares)), it.about["shares"]);
 }

@@ -4,13 +4,13 @@ use super::quorate;
 use crate::common::Cluster;
 use crate::common::experiment::{experiment, stderr};
 use quorate::config::NodeConfig;
-use quorate::experiment::matrix::{plan, plan_experiment};
+use quorate::experiment::matrix::plan_experiment;
 use quorate::experiment::parse::Source;
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const RELEASES: [&str; 4] = ["bdc3949", "07a06158", "04b50656", "e529008b"];
+const RELEASES: [&str; 5] = ["bdc3949", "07a06158", "04b50656", "e529008b", "4d58bf61"];
 
 fn fixture(release: &str, name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(release).join(name)
@@ -50,23 +50,14 @@ fn node_files_keep_every_setting() {
 
 #[test]
 fn shipped_experiments_are_planned() {
-    for (release, count) in RELEASES.into_iter().zip([9, 25, 32, 42]) {
+    for (release, count) in RELEASES.into_iter().zip([9, 25, 32, 42, 45]) {
         let files = Vec::from_iter(fs::read_dir(fixture(release, "experiments")).unwrap());
         assert_eq!(files.len(), count);
         for file in files {
             let source = Source::read(&file.unwrap().path()).unwrap();
-            let planned = match release {
-                // Its files have settings that only the successor of `Spec` holds.
-                "e529008b" => source
-                    .parse_experiment(&[])
-                    .and_then(|it| plan_experiment(&source, it, &[]))
-                    .map(|(it, _)| it.trials.len()),
-                _ => source
-                    .parse(&[])
-                    .and_then(|it| plan(&source, it, &[]))
-                    .map(|it| it.trials.len()),
-            };
-            assert!(planned.unwrap_or_else(|error| panic!("{error}")) > 0);
+            let planned =
+                source.parse_experiment(&[]).and_then(|it| plan_experiment(&source, it, &[]));
+            assert!(!planned.unwrap_or_else(|error| panic!("{error}")).0.trials.is_empty());
         }
     }
 }
