@@ -122,7 +122,8 @@ fn a_write_that_times_out_is_unknown() {
 
 #[test]
 fn members_may_have_names_and_listen_on_all_interfaces() {
-    let mut cluster = Cluster::prepare(2, "replication: {n: 2}\n  engine: memory");
+    let settings = "{replication: {n: 2}, engine: memory, trusted_network: true}";
+    let mut cluster = Cluster::prepare(2, settings);
     for node in [1, 2] {
         let (grpc, http) = (cluster.grpc(node).port(), cluster.http(node).port());
         let listen = format!("listen: {{grpc: \"0.0.0.0:{grpc}\", http: \"0.0.0.0:{http}\"}}\n");

@@ -95,6 +95,7 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     };
     config.set_listen_redis(listen_redis);
     config.check()?;
+    quorate_server::check(&config).context("the file after `--like` does not suit the new node")?;
     config.cluster_id = match earlier {
         Some(earlier) => earlier.cluster_id,
         None => {

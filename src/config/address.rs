@@ -25,6 +25,18 @@ impl Address {
         self.port
     }
 
+    /// The name or the IP address, in lower case.
+    pub fn host(&self) -> &str {
+        &self.host
+    }
+
+    /// Whether only its own machine reaches it. Other names than `localhost` may resolve to
+    /// anything.
+    pub fn is_loopback(&self) -> bool {
+        let is_loopback = |it: SocketAddr| it.ip().to_canonical().is_loopback();
+        self.host == "localhost" || self.to_string().parse().is_ok_and(is_loopback)
+    }
+
     /// `0.0.0.0` or `[::]`: all interfaces of a machine. One can listen there, but not connect.
     pub fn is_unspecified(&self) -> bool {
         self.host == "0.0.0.0" || self.host == "[::]"
@@ -77,7 +89,7 @@ impl TryFrom<String> for Address {
 
 /// Whether this can be the name of a machine (RFC 1123, section 2.1, and `_`, which container
 /// platforms use). The last part of a name is no number: `10.0.0.300` is a mistake.
-fn is_name(host: &str) -> bool {
+pub(crate) fn is_name(host: &str) -> bool {
     // An absolute name ends with a dot, which makes the resolver skip its search domains.
     let host = host.strip_suffix('.').unwrap_or(host);
     let is_part = |part: &str| {

@@ -183,6 +183,15 @@ pub struct ClusterConfig {
     /// Turns on access control: the file with users and roles, relative to this file. Needs `tls`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<PathBuf>,
+    /// Declares that everyone who reaches this node's ports may have full access. A node without
+    /// `users` needs it to listen beyond loopback, and to serve other accounts of its machine.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(extend("default" = false))]
+    pub trusted_network: bool,
+    /// Further names under which a node without `users` answers plain HTTP, such as that of a load
+    /// balancer. IP addresses, `localhost` and the names in `members` and `listen` always work.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub http_hosts: Vec<String>,
     /// See [`NodeConfig::listen_redis`].
     #[doc(hidden)]
     #[serde(skip)]
@@ -489,6 +498,7 @@ impl ClusterConfig {
     pub fn check(&self, nodes: usize) -> Result<(), OutOfRange> {
         check(self).map_err(|refused| refused.within("cluster"))?;
         self.check_users()?;
+        self.check_http_hosts()?;
         self.check_keyspaces()?;
         self.replication.check(nodes).map_err(|refused| refused.within("cluster.replication"))
     }
@@ -579,6 +589,7 @@ members:
             (with("{timing: {judge_interval_ms: 0}}"), "judge_interval_ms"),
             (with("{users: u}"), "`cluster.users` is u"),
             (with("{users: u, tls: {ca: a, certificate: b, key: c, mode: prefer}}"), "`require`"),
+            (with("{http_hosts: [a, 'b:7201']}"), "`cluster.http_hosts[1]` is b:7201"),
             (with("{limits: {key_bytes: 0}}"), "key_bytes"),
             (format!("{THREE}threads: 0\n"), "threads"),
             (format!("{THREE}replaces: 2\n"), "`replaces` is 2; allowed: nothing, or `join`"),
@@ -601,7 +612,6 @@ members:
                 "cluster.timing.heartbeat_interval_ms",
             ),
             (with("{limits: {key_bytes: 65535}}"), "cluster.limits.key_bytes"),
-            (format!("{THREE}listen: {{http: '0.0.0.0:7'}}\n"), "cluster.users"),
             (
                 with("{limits: {memory_mib: 256, value_bytes: 9000000}}"),
                 "cluster.limits.memory_mib",

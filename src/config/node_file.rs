@@ -122,8 +122,6 @@ mod tests {
             let again: NodeConfig = serde_yaml::from_str(&text).unwrap();
             assert_eq!(again.listen_redis().map(ToString::to_string).as_deref(), address);
         }
-        let warnings = |address| load(Some(address)).unwrap().warnings().len();
-        assert_eq!(["127.0.0.1:7301", "0.0.0.0:7301"].map(warnings), [0, 1]);
         for bad in ["0.0.0.0:7101", "127.0.0.1:7201", "127.0.0.1:0"] {
             assert!(load(Some(bad)).unwrap_err().to_string().contains("`listen.redis` is"));
         }

@@ -12,7 +12,6 @@ impl NodeConfig {
     pub fn warnings(&self) -> Vec<OutOfRange> {
         let nodes = if self.join.is_empty() { self.members.len() } else { REPLICAS_MAX };
         self.wildcard_addresses()
-            .chain(self.unprotected())
             .chain(self.cluster.warnings(nodes))
             .chain(self.cluster.large_buffers())
             .chain(self.few_ranges())

@@ -59,6 +59,13 @@ const TEAR_DOWN: Duration = Duration::from_millis(500);
 pub enum ServeError {
     #[error("cannot listen on {address} ({what} of this node): {source}{}", hint(source))]
     Bind { address: Address, what: &'static str, source: io::Error },
+    #[error(
+        "this node has no users, so anyone who reaches {address} would have full access. Either \
+         set `cluster.tls` and `cluster.users` (see `quorate certs` and \
+         docs/operate/security.md), or, if all who can reach it are trusted, set \
+         `cluster.trusted_network: true`"
+    )]
+    Unprotected { address: Address },
     #[error(transparent)]
     Settings(#[from] BadSettings),
     #[error(transparent)]
@@ -204,6 +211,9 @@ pub fn run_setup(
 /// # Errors
 /// If no node can start with it.
 pub fn check(config: &NodeConfig) -> Result<(), ServeError> {
+    if let Some(address) = config.unprotected() {
+        return Err(ServeError::Unprotected { address: address.clone() });
+    }
     if config.join.is_empty() && config.cluster_id.is_none() {
         let settings = Settings::from_config(config, 0);
         settings.check()?;

@@ -144,8 +144,10 @@ impl Cluster {
         let file = host.folder(&self.dir).join(format!("{}.yaml", member.id));
         let mut config = NodeSetup::new(config.clone(), self.extras.clone());
         config.set_listen_redis(self.redis_port(member.id).map(Into::into));
-        if let Some(security) = &self.security {
-            security.equip(member, &mut config.cluster)?;
+        match &self.security {
+            Some(security) => security.equip(member, &mut config.cluster)?,
+            // On remote hosts, only `tls: false` gets here.
+            None => config.cluster.trusted_network = self.fleet.is_remote(),
         }
         let text = serde_yaml::to_string(&config).expect("a configuration is always YAML");
         host.write_file(file.clone(), text.into())?;
