@@ -116,7 +116,7 @@ fn responses_that_nobody_reads_are_bounded() {
     let ask = |_| {
         let (mut stream, mut head) =
             (std::net::TcpStream::connect(cluster.http(1)).unwrap(), [0; 12]);
-        stream.write_all(b"GET /v1/kv/k HTTP/1.1\r\nHost: a\r\n\r\n").unwrap();
+        stream.write_all(b"GET /v1/kv/k HTTP/1.1\r\nHost: localhost\r\n\r\n").unwrap();
         stream.read_exact(&mut head).unwrap();
         (&head != b"HTTP/1.1 429").then_some(stream)
     };

@@ -2,6 +2,7 @@
 //! slowest test of another. `cargo test --test all members` runs those of one file.
 #![allow(clippy::unwrap_used)]
 
+mod access;
 mod backups;
 mod build_commit;
 mod cli;

@@ -89,7 +89,8 @@ fn a_put_whose_body_ends_long_after_a_suspension_is_refused() {
     use std::io::{Read, Write};
     let cluster = Cluster::start(1, "engine: memory\n  replication: {n: 1}");
     let mut stream = std::net::TcpStream::connect(cluster.http(1)).unwrap();
-    let head = "PUT /v1/kv/k HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3";
+    let head =
+        "PUT /v1/kv/k HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 3";
     stream.write_all(format!("{head}\r\n\r\n").as_bytes()).unwrap();
     stream.read_exact(&mut [0; "HTTP/1.1 100 Continue\r\n\r\n".len()]).unwrap();
     cluster.signal(1, Signal::STOP);

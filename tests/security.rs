@@ -154,7 +154,7 @@ fn probes_operators_and_peers_get_in_when_clients_have_used_their_connections() 
     let keep_alive = |_| {
         let (mut stream, mut status) =
             (std::net::TcpStream::connect(cluster.http(1)).unwrap(), [0; 12]);
-        stream.write_all(b"GET /v1/kv/k?r=1 HTTP/1.1\r\nHost: x\r\n\r\n").unwrap();
+        stream.write_all(b"GET /v1/kv/k?r=1 HTTP/1.1\r\nHost: localhost\r\n\r\n").unwrap();
         stream.read_exact(&mut status).unwrap();
         (&status != b"HTTP/1.1 503").then_some(stream)
     };

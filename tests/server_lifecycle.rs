@@ -271,7 +271,7 @@ fn each_new_connection_takes_the_place_of_an_idle_one() {
     for _ in 0..150 {
         until("a health check is answered", || {
             let mut stream = std::net::TcpStream::connect(cluster.http(1)).ok()?;
-            stream.write_all(b"GET /health/live HTTP/1.1\r\nHost: x\r\n\r\n").ok()?;
+            stream.write_all(b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n").ok()?;
             stream.read_exact(&mut [0]).ok().map(|()| idle.push(stream))
         });
     }
@@ -296,7 +296,7 @@ fn connections_that_trickle_lose_their_place_and_refused_clients_learn_why() {
         let mut stream = std::net::TcpStream::connect(port).ok()?;
         stream.write_all(said).ok().map(|()| stream)
     };
-    let upload = b"PUT /v1/kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 9999\r\n\r\n";
+    let upload = b"PUT /v1/kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9999\r\n\r\n";
     let mut http: Vec<_> = (0..40).filter_map(|_| begin(cluster.http(1), upload)).collect();
     let (mut grpc, mut put) = (Vec::new(), Command::new(env!("CARGO_BIN_EXE_quorate")));
     put.args(["put", "k", "v", "--cluster", &cluster.grpc(1).to_string()]);
@@ -331,7 +331,8 @@ fn idle_clients_stop_neither_a_growing_engine_nor_the_operator() {
         stream.write_all(said).and_then(|()| stream.read_exact(&mut [0])).map(|()| stream)
     };
     let _sessions = [(); 70].map(|()| idle(cluster.grpc(1), &single(Kind::Ping, &())));
-    let _http = [(); 35].map(|()| idle(cluster.http(1), b"GET / HTTP/1.1\r\nHost: x\r\n\r\n"));
+    let _http =
+        [(); 35].map(|()| idle(cluster.http(1), b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"));
     let mut repair = Command::new(env!("CARGO_BIN_EXE_quorate"));
     let repair = repair.args(["cluster", "repair", "--cluster", &cluster.grpc(1).to_string()]);
     assert!(common::output(repair).status.success());
@@ -588,7 +589,7 @@ fn forbidden_orders_are_not_read_and_long_questions_are_refused() {
         stream.read_to_end(&mut all).unwrap();
         String::from_utf8_lossy(&all).into_owned()
     };
-    let order = b"PUT /v1/faults HTTP/1.1\r\nHost: x\r\nContent-Length: 99\r\n\r\n";
+    let order = b"PUT /v1/faults HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n";
     assert!(answer(cluster.http(1), order).contains("403"));
     let ask = single(Kind::Ask, &"x".repeat(70_000));
     assert!(answer(cluster.grpc(1), &ask).contains("allowed: 65536"));

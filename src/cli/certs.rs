@@ -3,7 +3,7 @@
 use super::replace::{PRIVATE, PUBLIC, lock, replace};
 use super::{print, say};
 use anyhow::{Context, ensure};
-use quorate_security::{Authority, Grant, Role, Subject, UserName, Users, read_text};
+use quorate_security::{Authority, Fingerprint, Grant, Role, Subject, UserName, Users, read_text};
 use quorate_strategies::NodeId;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -41,6 +41,7 @@ pub struct Args {
 }
 
 const HOSTS: &str = "hosts.txt";
+const USERS: &str = "users.yaml";
 const LOOPBACK: &str = "localhost 127.0.0.1 ::1";
 
 /// Name, contents and mode.
@@ -59,9 +60,13 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         if is_new { args.found(&mut files)? } else { Authority::load(&certificate, &key)? };
     let (hosts, mut subjects) = (args.hosts()?, args.subjects(is_new)?);
     subjects.retain(|it| args.renew || !folder.join(format!("{it}.crt")).exists());
+    let mut logins = Vec::new();
     for subject in &subjects {
         let issued = authority.issue(subject, &hosts, args.days)?.certificate;
         let (certificate, key) = issued.context("the authority has issued no certificate")?;
+        if let Subject::User(name) = subject {
+            logins.push((name, Fingerprint::of_pem(&certificate)?));
+        }
         files.push((format!("{subject}.key"), key.expose().into(), PRIVATE));
         files.push((format!("{subject}.crt"), certificate, PUBLIC));
     }
@@ -69,6 +74,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     for path in files.iter().map(|(name, ..)| folder.join(name)) {
         ensure!(args.renew || !path.exists(), "{} exists; move it away", path.display());
     }
+    files.extend(args.allowing(&logins)?);
     if subjects.iter().any(|it| matches!(it, Subject::Node(_))) {
         files.push((HOSTS.into(), hosts.join("\n") + "\n", PUBLIC));
     }
@@ -92,15 +98,28 @@ impl Args {
         let authority = Authority::generate()?;
         files.push(("ca.key".into(), authority.key().expose().into(), PRIVATE));
         files.push(("ca.crt".into(), authority.certificate().into(), PUBLIC));
-        if !self.folder.join("users.yaml").exists() {
+        if !self.folder.join(USERS).exists() {
             let (mut users, all) = (Users::default(), Grant::new(Role::Admin, ""));
             for (name, grants) in [("admin", vec![all]), ("monitor", vec![])] {
                 let token = users.add(name.parse().map_err(anyhow::Error::msg)?, grants)?;
                 files.push((format!("{name}.token"), format!("{}\n", token.expose()), PRIVATE));
             }
-            files.push(("users.yaml".into(), users.to_yaml(), PUBLIC));
+            files.push((USERS.into(), users.to_yaml(), PUBLIC));
         }
         Ok(authority)
+    }
+
+    /// The folder's users file, if it must list new certificates because their names were removed.
+    fn allowing(&self, logins: &[(&UserName, Fingerprint)]) -> anyhow::Result<Option<NewFile>> {
+        let path = self.folder.join(USERS);
+        if logins.is_empty() || !path.exists() {
+            return Ok(None);
+        }
+        let (mut users, mut has_changed) = (Users::load(&path)?, false);
+        for (name, certificate) in logins {
+            has_changed |= users.allow(name, *certificate);
+        }
+        Ok(has_changed.then(|| (USERS.into(), users.to_yaml(), PUBLIC)))
     }
 
     fn subjects(&self, is_new: bool) -> anyhow::Result<Vec<Subject>> {

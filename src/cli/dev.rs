@@ -4,6 +4,7 @@ use super::{print, say};
 use anyhow::{Context, bail, ensure};
 use quorate_client::{Client, Options};
 use quorate_config::{Override, Sources};
+use quorate_platform::private;
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::{self, File};
 use std::net::{Ipv4Addr, SocketAddr};
@@ -15,7 +16,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 /// Run a local cluster until Ctrl-C
 ///
-/// The nodes are separate processes on 127.0.0.1, without TLS or access control.
+/// The nodes are separate processes on 127.0.0.1, without TLS or users.
 #[derive(clap::Args, Debug)]
 pub struct Args {
     /// Number of nodes
@@ -94,6 +95,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         Some(folder) => folder.as_path(),
         None => {
             temporary = tempfile::TempDir::with_prefix("quorate-dev-")?;
+            private::restrict_path(temporary.path())?;
             temporary.path()
         }
     };
@@ -174,7 +176,7 @@ impl Args {
 
     fn spawn(&self, folder: &Path, id: u16) -> anyhow::Result<Node> {
         let (file, config) = (folder.join(format!("dev{id}.yaml")), self.config(id)?);
-        fs::create_dir_all(folder)
+        private::create_folder(folder)
             .and_then(|()| fs::write(&file, config))
             .with_context(|| format!("cannot write {}", file.display()))?;
         let log = file.with_extension("log");

@@ -281,6 +281,18 @@ pub fn print(bytes: impl AsRef<[u8]>) -> anyhow::Result<()> {
     }
 }
 
+/// For a command that prints stored data or a token: if a shell has redirected standard output to
+/// a file, no other account may read that.
+fn restrict_output() {
+    let out = std::io::stdout();
+    let is_file = |it: rustix::fs::Stat| rustix::fs::FileType::from_raw_mode(it.st_mode).is_file();
+    if rustix::fs::fstat(&out).is_ok_and(is_file)
+        && let Err(error) = quorate_platform::private::restrict(&out)
+    {
+        say(format!("warning: other accounts may read the output file: {error}"));
+    }
+}
+
 /// Writes a result to standard output, as one JSON document or as text.
 fn print_result(
     json: bool,

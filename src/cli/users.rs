@@ -3,7 +3,10 @@
 use super::replace::{PUBLIC, lock, replace};
 use super::{print, say};
 use anyhow::{Context, ensure};
-use quorate_security::{Grant, Role, Secret, Timestamp, TokenHash, User, UserName, Users};
+use quorate_security::{
+    Fingerprint, Grant, Role, Secret, Subject, Timestamp, TokenHash, User, UserName, Users,
+    read_text,
+};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -43,8 +46,15 @@ enum Command {
     },
     /// Revoke all of a user's tokens except the newest
     Prune(Entry),
-    /// Remove a user, which revokes its tokens and certificates
+    /// Remove a user, which revokes its tokens and certificates for good
     Remove(Entry),
+    /// Let a new certificate log in under a name that was removed once
+    Allow {
+        #[command(flatten)]
+        entry: Entry,
+        /// The certificate, in PEM
+        certificate: PathBuf,
+    },
     /// List the users and their roles
     List {
         /// The users file
@@ -91,6 +101,12 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
             let read = read.into_iter().map(|prefix| Grant::new(Role::Read, prefix));
             let write = write.into_iter().map(|prefix| Grant::new(Role::Write, prefix));
             let grants = read.chain(write).chain(admin.then(|| Grant::new(Role::Admin, "")));
+            if users.allowed_certificates.contains_key(name) {
+                say(format!(
+                    "the earlier certificates of {name} stay revoked; for a new one, run `quorate \
+                     certs DIR --user {name} --renew` or `quorate users allow`"
+                ));
+            }
             let user = users.users.entry(name.clone()).or_default();
             user.grants.extend(grants);
             lifetime.add_token(user)
@@ -103,8 +119,13 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
             Ok(None)
         }),
         Command::Remove(entry) => {
-            entry.edit(|users, name| users.users.remove(name).context(UNKNOWN).map(|_| None))
+            entry.edit(|users, name| users.remove(name).context(UNKNOWN).map(|_| None))
         }
+        Command::Allow { entry, certificate } => entry.edit(|users, name| {
+            ensure!(users.users.contains_key(name), UNKNOWN);
+            users.allow(name, fingerprint(&certificate, name)?);
+            Ok(None)
+        }),
         Command::List { file } => list(&file),
     }?;
     Ok(ExitCode::SUCCESS)
@@ -123,19 +144,33 @@ impl Entry {
             change(&mut users, name).with_context(|| format!("{}: {name}", file.display()))?;
         replace(file, &users.to_yaml(), PUBLIC)?;
         say(format!("wrote {}; copy it to every node", file.display()));
-        token.map_or(Ok(()), |token| print(format!("{}\n", token.expose())))
+        let Some(token) = token else { return Ok(()) };
+        super::restrict_output();
+        print(format!("{}\n", token.expose()))
     }
 }
 
+fn fingerprint(file: &Path, name: &UserName) -> anyhow::Result<Fingerprint> {
+    let (path, subject) = (file.display(), Subject::User(name.clone()));
+    let found = Fingerprint::of_pem(&read_text(file)?).with_context(|| path.to_string())?;
+    let (is_named, wanted) =
+        (Subject::in_file(file).as_ref() == Some(&subject), subject.dns_name());
+    ensure!(is_named, "{path} is not for this user; allowed: a certificate for {wanted}");
+    Ok(found)
+}
+
 fn list(file: &Path) -> anyhow::Result<()> {
-    for (name, user) in Users::load(file)?.users {
+    let Users { users, allowed_certificates, .. } = Users::load(file)?;
+    for (name, user) in users {
+        let allowed = allowed_certificates.get(&name).map(|it| it.len());
+        let allowed = allowed.map(|it| format!(", allowed certificates: {it}")).unwrap_or_default();
         let grants = user.grants.iter().map(|it| format!("{} {:?}, ", it.role, it.prefix));
         let expiries = user.tokens.iter().filter_map(|token| {
             let verb = if user.has_expired(token) { "expired" } else { "expires" };
             Some(format!(", one {verb} at {}", user.expiries.get(token)?))
         });
         let [grants, expiries] = [String::from_iter(grants), String::from_iter(expiries)];
-        print(format!("{name}: {grants}tokens: {}{expiries}\n", user.tokens.len()))?;
+        print(format!("{name}: {grants}tokens: {}{expiries}{allowed}\n", user.tokens.len()))?;
     }
     Ok(())
 }

@@ -10,6 +10,7 @@
 //! | clocks | not slewed by NTP | `CLOCK_MONOTONIC` |
 //! | exit with the parent | `PR_SET_PDEATHSIG` | a watchdog process |
 //! | port reservation | a bound TCP socket | a UDP socket, below the ephemeral ports |
+//! | the account behind a connection | sock_diag | unknown |
 //! | hardware description | procfs, cgroups | sysinfo |
 //! | resource usage | procfs, cgroups | `None` |
 //!
@@ -28,6 +29,7 @@ mod portable;
 pub use portable::*;
 
 mod port;
+pub mod private;
 pub use port::ReservedPort;
 
 use rustix::time::{ClockId, clock_gettime};

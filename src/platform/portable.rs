@@ -63,6 +63,14 @@ pub fn set_unacknowledged_timeout(_socket: &socket2::Socket, _limit: Duration) -
     Ok(())
 }
 
+pub fn tells_accounts() -> bool {
+    false
+}
+
+pub fn is_other_account(_from: io::Result<SocketAddr>, _to: io::Result<SocketAddr>) -> bool {
+    false
+}
+
 pub fn unslewed() -> Duration {
     read_clock(ClockId::Monotonic)
 }

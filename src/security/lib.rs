@@ -15,13 +15,15 @@
 //!
 //! # Caveats
 //!
-//! There are no revocation lists, and an open connection outlives its certificates.
+//! A CA's revocation lists are not read, and an open connection outlives the expiry of its
+//! certificates.
 
 mod acceptor;
 mod authority;
 mod connector;
 mod credentials;
 mod expiry;
+mod fingerprint;
 #[doc(hidden)]
 pub mod internal;
 mod stream;
@@ -37,6 +39,7 @@ pub use authority::Authority;
 pub use connector::Connector;
 pub use credentials::{Credentials, provider};
 pub use expiry::Timestamp;
+pub use fingerprint::Fingerprint;
 pub use quorate_api::cluster::Secret;
 pub use stream::Stream;
 pub use subject::{ANY_NODE, Subject, UserName};

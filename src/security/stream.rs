@@ -1,6 +1,7 @@
 //! A TCP connection that may be encrypted.
 
-use crate::Subject;
+use crate::{Fingerprint, Subject};
+use rustls::pki_types::CertificateDer;
 use std::io::{self, IoSlice};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
@@ -49,8 +50,17 @@ impl Stream {
 
     /// The owner of the other end's verified certificate.
     pub fn subject(&self) -> Option<Subject> {
+        Subject::of(self.certificate()?)
+    }
+
+    /// That of the other end's verified certificate.
+    pub fn fingerprint(&self) -> Option<Fingerprint> {
+        self.certificate().map(|it| Fingerprint::of(it))
+    }
+
+    fn certificate(&self) -> Option<&CertificateDer<'static>> {
         let Transport::Tls(tls) = &self.0 else { return None };
-        Subject::of(tls.get_ref().1.peer_certificates()?.first()?)
+        tls.get_ref().1.peer_certificates()?.first()
     }
 
     /// Waits for the next byte without consuming it. None at the end of the stream.

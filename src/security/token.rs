@@ -27,7 +27,11 @@ pub struct TokenHash([u8; 32]);
 
 impl TokenHash {
     pub fn of(token: &str) -> TokenHash {
-        TokenHash(Sha256::digest(token).into())
+        TokenHash::of_bytes(token.as_bytes())
+    }
+
+    pub(crate) fn of_bytes(bytes: &[u8]) -> TokenHash {
+        TokenHash(Sha256::digest(bytes).into())
     }
 
     fn parse(text: &str) -> Option<TokenHash> {

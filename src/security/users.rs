@@ -1,10 +1,12 @@
 //! The users file: who may do what with which keys.
 
 use crate::user_entry::UserEntry;
-use crate::{Secret, SecurityError, Timestamp, TokenHash, UserName, new_token, read_text};
+use crate::{
+    Fingerprint, Secret, SecurityError, Timestamp, TokenHash, UserName, new_token, read_text,
+};
 use quorate_schema::yaml::{self, Malformed};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
@@ -44,6 +46,10 @@ pub struct User {
 #[non_exhaustive]
 pub struct Users {
     pub users: BTreeMap<UserName, User>,
+    /// For these names, only the listed certificates count. An entry outlasts its user. It has no
+    /// date, because a CA may give a certificate any start.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub allowed_certificates: BTreeMap<UserName, BTreeSet<Fingerprint>>,
 }
 
 impl fmt::Display for Role {
@@ -118,6 +124,23 @@ impl Users {
         let token = user.add_token()?;
         self.users.insert(name, user);
         Ok(token)
+    }
+
+    /// Revokes a user's tokens and certificates, even if the name is used again.
+    pub fn remove(&mut self, name: &UserName) -> Option<User> {
+        let user = self.users.remove(name)?;
+        self.allowed_certificates.insert(name.clone(), BTreeSet::new());
+        Some(user)
+    }
+
+    /// Lets a certificate count for its name. Returns false if it did already.
+    pub fn allow(&mut self, name: &UserName, certificate: Fingerprint) -> bool {
+        self.allowed_certificates.get_mut(name).is_some_and(|it| it.insert(certificate))
+    }
+
+    /// Whether a verified certificate with this name has not been revoked.
+    pub fn allows(&self, name: &UserName, certificate: &Fingerprint) -> bool {
+        self.allowed_certificates.get(name).is_none_or(|it| it.contains(certificate))
     }
 
     /// Also if the token has expired.

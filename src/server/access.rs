@@ -6,9 +6,11 @@
 //!                                                 └─► check_request: each key
 //! ```
 //!
-//! `rules` says what each of them needs. Anything without a rule is refused.
+//! `rules` says what each of them needs. Anything without a rule is refused. A node without users
+//! asks for no credentials, so it keeps out other accounts, and web `pages`, by other means.
 
 mod audit;
+mod pages;
 pub mod rules;
 mod splits;
 #[cfg(test)]
@@ -20,7 +22,8 @@ use axum::http::{HeaderMap, header};
 use quorate_api::cluster::Hello;
 use quorate_api::trace::Trace;
 use quorate_api::{Failure, Request};
-use quorate_security::{Role, Stream, Subject, TokenHash, User, UserName, Users};
+use quorate_config::NodeConfig;
+use quorate_security::{Fingerprint, Role, Stream, Subject, TokenHash, User, UserName, Users};
 use quorate_strategies::{Choice, NodeId, Partitioning};
 use quorate_wire::{Ask, StatusReply};
 use rules::Rule;
@@ -34,6 +37,11 @@ const MISSING: &str = "send a bearer token or a client certificate";
 const BROWSER: &str = "a browser must send a bearer token";
 const EXPIRED: &str = "the token has expired";
 const UNKNOWN: &str = "the token or user is unknown or has been revoked";
+const REVOKED: &str = "the certificate was revoked when its user was removed; issue a new one with \
+                       `quorate certs DIR --user NAME --renew`, or see `quorate users allow`";
+const OTHER_ACCOUNT: &str = "this node has no users, so it serves only its own account and root; \
+                             set `cluster.users`, or `cluster.trusted_network: true` to serve \
+                             every account";
 
 /// Why a request is not served. It has had no effect.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -55,6 +63,9 @@ pub struct Remote {
     address: Option<SocketAddr>,
     is_encrypted: bool,
     subject: Option<Subject>,
+    certificate: Option<Fingerprint>,
+    /// Another account, at a node that serves only its own.
+    is_stranger: bool,
 }
 
 /// An authenticated client or node.
@@ -62,6 +73,8 @@ pub struct Caller {
     remote: Remote,
     /// None: a node, or anyone if access control is off.
     login: Option<Login>,
+    /// A node, which counts until it leaves the cluster.
+    node: Option<(Arc<Security>, NodeId)>,
     /// Whether its first refused and first allowed record were logged. A restore sends millions.
     is_audited: [AtomicBool; 2],
 }
@@ -70,29 +83,47 @@ pub struct Caller {
 struct Login {
     security: Arc<Security>,
     name: UserName,
-    token: Option<TokenHash>,
+    proof: Proof,
+}
+
+enum Proof {
+    Token(TokenHash),
+    Certificate(Fingerprint),
 }
 
 impl Login {
     /// Its entry in the present users file, or why it no longer counts.
     fn user<'a>(&self, all: &'a Users) -> Result<&'a User, &'static str> {
         let user = all.users.get(&self.name).ok_or(UNKNOWN)?;
-        match &self.token {
-            Some(token) if !user.tokens.contains(token) => Err(UNKNOWN),
-            Some(token) if user.has_expired(token) => Err(EXPIRED),
+        match &self.proof {
+            Proof::Token(token) if !user.tokens.contains(token) => Err(UNKNOWN),
+            Proof::Token(token) if user.has_expired(token) => Err(EXPIRED),
+            Proof::Certificate(it) if !all.allows(&self.name, it) => Err(REVOKED),
             _ => Ok(user),
         }
     }
 }
 
 impl Remote {
-    pub fn of(stream: &Stream) -> Remote {
-        let address = stream.tcp().peer_addr().ok();
-        Remote { address, is_encrypted: stream.is_encrypted(), subject: stream.subject() }
+    pub fn of(stream: &Stream, security: &Security) -> Remote {
+        let tcp = stream.tcp();
+        Remote {
+            address: tcp.peer_addr().ok(),
+            is_encrypted: stream.is_encrypted(),
+            subject: stream.subject(),
+            certificate: stream.fingerprint(),
+            is_stranger: security.is_private()
+                && quorate_platform::is_other_account(tcp.peer_addr(), tcp.local_addr()),
+        }
+    }
+
+    pub fn check_account(&self) -> Result<(), Denied> {
+        if self.is_stranger { Err(Denied::Forbidden(OTHER_ACCOUNT.into())) } else { Ok(()) }
     }
 
     /// The only sender that a peer link may claim. None: any, since the link is plaintext.
     pub fn as_peer(&self, security: &Security) -> Result<Option<NodeId>, Denied> {
+        self.check_account()?;
         match self.subject {
             Some(Subject::Node(id)) => Ok(Some(id)),
             _ if !self.is_encrypted && !security.requires_tls() => Ok(None),
@@ -106,30 +137,33 @@ impl Remote {
         security: &Arc<Security>,
         token: Option<&str>,
     ) -> Result<Arc<Caller>, Denied> {
+        self.check_account().map_err(|it| self.deny(it))?;
         let refuse = |why| self.deny(Denied::Unauthenticated(why));
         if security.requires_tls() && !self.is_encrypted {
             return Err(refuse(PLAINTEXT));
         }
         if !security.has_users() {
-            return Ok(Caller::new(self, None));
+            return Ok(Caller::new(self).into());
         }
-        let token = token.map(TokenHash::of);
-        let name = match (&token, &self.subject) {
-            (Some(token), _) => security.with_users(|it| it.owner_of(token).cloned()),
-            (None, Some(Subject::User(name))) => {
-                security.with_users(|it| it.users.contains_key(name)).then(|| name.clone())
+        let (name, proof) = match (token.map(TokenHash::of), &self.subject, self.certificate) {
+            (Some(token), ..) => {
+                let name = security.with_users(|it| it.owner_of(&token).cloned());
+                (name.ok_or_else(|| refuse(UNKNOWN))?, Proof::Token(token))
             }
-            (None, Some(Subject::Node(_))) => return Ok(Caller::new(self, None)),
-            (None, _) => return Err(refuse(MISSING)),
+            (None, Some(Subject::User(name)), Some(it)) => (name.clone(), Proof::Certificate(it)),
+            (None, Some(Subject::Node(id)), _) => {
+                let node = Some((Arc::clone(security), *id));
+                return Ok(Caller { node, ..Caller::new(self) }.into());
+            }
+            (None, ..) => return Err(refuse(MISSING)),
         };
-        let name = name.ok_or_else(|| refuse(UNKNOWN))?;
-        let login = Login { security: Arc::clone(security), name, token };
+        let login = Login { security: Arc::clone(security), name, proof };
         security.with_users(|all| login.user(all).map(drop)).map_err(|why| {
             let denied = Denied::Unauthenticated(why);
             note_denial(self.address, &format_args!("{denied} (user {})", login.name));
             denied
         })?;
-        Ok(Caller::new(self, Some(login)))
+        Ok(Caller { login: Some(login), ..Caller::new(self) }.into())
     }
 
     /// The same for HTTP and gRPC. A browser presents its certificate on behalf of any page, even
@@ -137,11 +171,23 @@ impl Remote {
     pub fn authenticate_request(
         &self,
         security: &Arc<Security>,
+        config: &NodeConfig,
+        rule: Option<Rule>,
         headers: &HeaderMap,
     ) -> Result<Arc<Caller>, Denied> {
+        if !security.has_users() {
+            let is_monitor = rule == Some(Rule::Metrics);
+            pages::check_origin(headers).map_err(|it| self.deny(it))?;
+            // With TLS, the browser has verified the name.
+            if !(self.is_encrypted || is_monitor && config.cluster.trusted_network) {
+                pages::check_host(headers, config).map_err(|it| self.deny(it))?;
+            }
+            let is_stranger = self.is_stranger && !is_monitor;
+            return Remote { is_stranger, ..self.clone() }.authenticate(security, None);
+        }
         let token = bearer(headers);
         let is_browser = || ["origin", "sec-fetch-site"].iter().any(|it| headers.contains_key(*it));
-        if security.has_users() && self.subject.is_some() && token.is_none() && is_browser() {
+        if self.subject.is_some() && token.is_none() && is_browser() {
             return Err(self.deny(Denied::Unauthenticated(BROWSER)));
         }
         self.authenticate(security, token)
@@ -157,6 +203,14 @@ impl Remote {
     }
 }
 
+/// The refusal of a node's certificate.
+pub fn has_left(id: NodeId) -> Denied {
+    Denied::Forbidden(format!(
+        "{id} has left the cluster, so its certificate no longer counts; give a new node another \
+         `id`, and a client the credentials of a user"
+    ))
+}
+
 /// The token of an HTTP or gRPC request. A malformed header yields one that no user has.
 fn bearer(headers: &HeaderMap) -> Option<&str> {
     let parts = headers.get(header::AUTHORIZATION)?.to_str().unwrap_or_default().split_once(' ');
@@ -165,18 +219,39 @@ fn bearer(headers: &HeaderMap) -> Option<&str> {
 }
 
 impl Caller {
-    fn new(remote: &Remote, login: Option<Login>) -> Arc<Caller> {
-        Arc::new(Caller { remote: remote.clone(), login, is_audited: Default::default() })
+    fn new(remote: &Remote) -> Caller {
+        Caller { remote: remote.clone(), login: None, node: None, is_audited: Default::default() }
     }
 
     #[cfg(test)]
     pub fn unrestricted() -> Arc<Caller> {
-        Caller::new(&Remote::default(), None)
+        Caller::new(&Remote::default()).into()
+    }
+
+    /// Fails once its credentials are withdrawn.
+    pub fn check_login(&self) -> Result<(), Denied> {
+        let known = self.login.as_ref().map_or_else(
+            || self.check_node(),
+            |login| {
+                let known = login.security.with_users(|all| login.user(all).map(drop));
+                known.map_err(Denied::Unauthenticated)
+            },
+        );
+        known.map_err(|denied| self.remote.deny(denied))
+    }
+
+    fn check_node(&self) -> Result<(), Denied> {
+        match &self.node {
+            Some((security, id)) if security.has_left(*id) => Err(has_left(*id)),
+            _ => Ok(()),
+        }
     }
 
     /// Every decision on a role is made here.
     fn require(&self, role: Role, key: &[u8]) -> Result<(), Denied> {
-        let Some(login @ Login { security, name, .. }) = &self.login else { return Ok(()) };
+        let Some(login @ Login { security, name, .. }) = &self.login else {
+            return self.check_node();
+        };
         security.with_users(|all| {
             if login.user(all).map_err(Denied::Unauthenticated)?.has(role, key) {
                 return Ok(());
@@ -188,8 +263,11 @@ impl Caller {
 
     /// Checks the rule of a route or an RPC, and logs admin actions.
     pub fn check(&self, rule: Rule, action: fmt::Arguments) -> Result<(), Denied> {
-        if matches!(rule, Rule::Probe | Rule::Static | Rule::User | Rule::Keys) {
-            return Ok(());
+        match rule {
+            Rule::Probe | Rule::Static => return Ok(()),
+            Rule::Metrics | Rule::User | Rule::Keys => return self.check_login(),
+            Rule::AdminQuery if self.node.is_some() => return Ok(()),
+            Rule::AdminQuery | Rule::Admin => {}
         }
         let result = self.require(Role::Admin, b"");
         if rule == Rule::Admin || result.is_err() {

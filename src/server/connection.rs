@@ -108,7 +108,7 @@ pub struct Activity {
     pub serial: u64,
     /// The class that it has settled as. 0: none.
     pub class: AtomicU8,
-    /// Set after the handshake.
+    /// Set for HTTP and gRPC, after the handshake.
     pub remote: OnceLock<Remote>,
     clocks: Clocks,
     latest_us: AtomicU64,
@@ -174,6 +174,7 @@ impl Connection {
         activity: Arc<Activity>,
         node: &NodeHandle,
     ) -> Connection {
+        activity.remote.get_or_init(|| Remote::of(&stream, &node.security));
         let backlogs = node.backlogs.clone();
         let write_buffer = WriteBuffer::new(backlogs.clone());
         Connection {

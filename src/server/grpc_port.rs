@@ -116,7 +116,7 @@ impl GrpcPort {
         grpc: mpsc::Sender<io::Result<Connection>>,
     ) {
         let opening = tokio::time::timeout(FIRST_FRAME, async {
-            let mut stream = handshake(self.node.security.acceptor(), tcp, &activity).await?;
+            let mut stream = handshake(self.node.security.acceptor(), tcp).await?;
             stream.peek().await.map(|first| (stream, first))
         });
         let Some(Ok(Ok((stream, Some(first))))) = activity.unless_evicted(opening).await else {
@@ -143,13 +143,15 @@ impl GrpcPort {
         activity: &Activity,
     ) -> io::Result<Purpose> {
         let NodeHandle { security, slots, shared, reserve, bodies, .. } = &*self.node;
-        let remote = Remote::of(stream);
+        let remote = Remote::of(stream, security);
         let peer = remote.as_peer(security);
         let budget = if peer.is_ok() { reserve } else { bodies };
         let first = receive(stream, frames, Some(budget));
         let first = tokio::time::timeout(FIRST_FRAME, first).await??;
-        let caller =
-            |hello: &Hello| remote.authenticate(security, hello.token.as_ref().map(Secret::expose));
+        let caller = |hello: &Hello| {
+            let caller = remote.authenticate(security, hello.token.as_ref().map(Secret::expose))?;
+            caller.check_login().map(|()| caller)
+        };
         match first.kind {
             Kind::Messages => Ok(Purpose::Peer(peer.map_err(|it| remote.deny(it))?, first)),
             Kind::Ask | Kind::Ping if first.body.len() > SMALL_BYTES => {

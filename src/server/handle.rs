@@ -119,7 +119,8 @@ impl NodeHandle {
         }
         let known = call.connection.as_ref().and_then(|it| Some((it, it.remote.get()?)));
         let (connection, remote) = known.ok_or(Denied::Unauthenticated("unknown connection"))?;
-        let caller = remote.authenticate_request(&self.security, request.headers())?;
+        let caller =
+            remote.authenticate_request(&self.security, &self.config, rule, request.headers())?;
         let rule = rule.ok_or(Denied::NoRule)?;
         caller.check(rule, format_args!("{} {}", request.method(), request.uri().path()))?;
         call.set_caller(caller);

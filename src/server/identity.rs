@@ -20,6 +20,7 @@
 
 mod copies;
 mod error;
+mod privacy;
 
 pub(crate) use copies::BACKUP;
 pub use copies::{needs_backup, repair_identity};
@@ -30,6 +31,7 @@ use copies::load;
 use parking_lot::Mutex;
 use quorate_api::cluster::{Agreement, FEATURES, SharedSettings};
 use quorate_engine::lock::Lock;
+use quorate_platform::private;
 use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{Boot, Settings};
 use quorate_strategies::internal::lacking;
@@ -39,6 +41,7 @@ use serde_json::Value;
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -201,6 +204,7 @@ impl Identity {
             is_blank,
             placement_sample,
         };
+        privacy::restrict(folder);
         stored.write(folder)?;
         reserve(folder);
         let is_empty = !is_bound && stored.agreement.is_none();
@@ -413,6 +417,7 @@ pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
         // Even if the copy ends early, no node takes it for all its data.
         None => create(to).map_err(io_error(to)).and_then(|()| stored.incomplete().write(to))?,
     }
+    privacy::restrict(to);
     Ok(true)
 }
 
@@ -479,7 +484,9 @@ impl Stored {
         let path = folder.join(FILE);
         let new = folder.join("identity.json.new");
         let write = |path: &Path| -> io::Result<()> {
-            let mut file = File::create(&new)?;
+            let mut options = File::options();
+            options.write(true).create(true).truncate(true).mode(private::FILE_MODE);
+            let mut file = options.open(&new)?;
             let running_in = self.running_in.map(|_| [folder, &new].map(stamp));
             let mut fields = serde_json::to_value(Stored { running_in, ..self.clone() })?;
             fields[CHECKSUM] = checksum(&fields).into();
@@ -557,7 +564,7 @@ fn create(folder: &Path) -> io::Result<()> {
         return Err(io::Error::new(io::ErrorKind::NotADirectory, message));
     }
     let missing: Vec<&Path> = folder.ancestors().take_while(|it| !it.exists()).collect();
-    fs::create_dir_all(folder)?;
+    private::create_folder(folder)?;
     for made in missing {
         let above = made.parent().filter(|above| !above.as_os_str().is_empty());
         File::open(above.unwrap_or(Path::new(".")))?.sync_all()?;

@@ -161,8 +161,8 @@ pub async fn join(config: &NodeSetup, callers: &Callers) -> Result<(u64, EpochSt
                 let members = members.map_err(|error| format!("{address}: {error}"))?;
                 return Ok((reply.fingerprint, members));
             }
-            Err(status) if status.code() == Code::InvalidArgument => {
-                return Err(format!("{address}: {}", status.message()));
+            Err(it) if matches!(it.code(), Code::InvalidArgument | Code::PermissionDenied) => {
+                return Err(format!("{address}: {}", it.message()));
             }
             Err(status) => {
                 in_doubt += u32::from(status.code() == Code::FailedPrecondition);
@@ -380,7 +380,7 @@ async fn greet_one(
     let mut stream =
         if speaks { security.acceptor().accept(tcp).await? } else { Stream::from(tcp) };
     // A member's link begins with its hello, and would end at the greeting.
-    let is_peer = Remote::of(&stream).as_peer(&security).is_ok();
+    let is_peer = Remote::of(&stream, &security).as_peer(&security).is_ok();
     if is_peer
         && let Ok(Some((caller, address))) =
             timeout(PAUSE / 10, read_caller(&mut stream, own)).await

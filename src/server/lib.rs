@@ -27,6 +27,8 @@
 //!   - connections and their buffers by the `budget`. Clients that hold a part of it and do nothing
 //!     lose it to others (`calls`).
 //! * Every route, RPC and frame passes `access`, which refuses those that have no rule.
+//! * Without users, a node listens on loopback and serves only its own account and root, unless its
+//!   file declares the network trusted. It never serves another web page.
 //! * Heartbeats and gossip go before all other messages and are never dropped for them.
 //! * The ports are bound before anything is created on disk.
 //! * The node's new incarnation is on disk before its first message leaves (`identity`).
@@ -40,7 +42,7 @@
 //!
 //! # Caveats
 //!
-//! * Nodes trust each other: a node certificate gives full access.
+//! * Nodes trust each other: the certificate of a node gives full access until it has left.
 //! * One driver per process, so the protocol uses one core. Several would need a node per range.
 
 mod access;

@@ -1,8 +1,7 @@
 //! Accepts connections, and completes their TLS handshakes.
 
 use super::Security;
-use super::access::{Remote, note_denial};
-use super::connection::Activity;
+use super::access::note_denial;
 use super::grpc_port::{FIRST_FRAME, tune};
 use quorate_security::{Acceptor, Stream};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
@@ -50,22 +49,16 @@ impl Listener {
     }
 }
 
-/// Records who is at the other end of a new connection.
-pub async fn handshake(
-    acceptor: Acceptor,
-    tcp: TcpStream,
-    activity: &Activity,
-) -> io::Result<Stream> {
+/// Completes the TLS handshake of a new connection, if it begins one.
+pub async fn handshake(acceptor: Acceptor, tcp: TcpStream) -> io::Result<Stream> {
     let address = tcp.peer_addr().ok();
     let accepted = tokio::time::timeout(FIRST_FRAME, acceptor.accept(tcp)).await?;
-    let stream = accepted.inspect_err(|error| {
+    accepted.inspect_err(|error| {
         // Load balancers check a port by connecting and resetting.
         if error.kind() == io::ErrorKind::InvalidData {
             note_denial(address, error);
         }
-    })?;
-    activity.remote.get_or_init(|| Remote::of(&stream));
-    Ok(stream)
+    })
 }
 
 /// Logs ever fewer of them.

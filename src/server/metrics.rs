@@ -180,7 +180,12 @@ fn by<V, M>(
 impl<M: Metric + TypedMetric> EncodeMetric for Family<M> {
     fn encode(&self, mut encoder: MetricEncoder) -> fmt::Result {
         let Family(rows) = self;
-        rows.iter().try_for_each(|(labels, metric)| metric.encode(encoder.encode_family(labels)?))
+        // The encoder writes label values as they are.
+        let escaped = |it: &str| it.replace('\\', r"\\").replace('"', "\\\"").replace('\n', r"\n");
+        rows.iter().try_for_each(|(labels, metric)| {
+            let labels = Vec::from_iter(labels.iter().map(|(name, it)| (*name, escaped(it))));
+            metric.encode(encoder.encode_family(&labels)?)
+        })
     }
 
     fn metric_type(&self) -> MetricType {

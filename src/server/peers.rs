@@ -35,7 +35,7 @@ use quorate_wire::hello;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use slab::Slab;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -126,6 +126,8 @@ struct Link {
     /// It is no member any more. The link stays until the next change of the members, so that the
     /// node learns of its removal. Later it is told when it calls.
     has_left: bool,
+    /// When it left.
+    left_us: u64,
     /// When it first called after that, in an older epoch.
     told_us: Option<u64>,
     /// Ends the task that connects.
@@ -176,7 +178,10 @@ impl Peers {
                 link.has_left = false;
                 link.address == *address
             }
-            None => !std::mem::replace(&mut link.has_left, true),
+            None => {
+                link.left_us = self.context.clocks.true_us();
+                !std::mem::replace(&mut link.has_left, true)
+            }
         });
         for (id, address) in members {
             let place = self.links.binary_search_by_key(id, |link| link.id);
@@ -201,6 +206,7 @@ impl Peers {
             number,
             address,
             has_left: false,
+            left_us: 0,
             told_us: None,
             _stop: stop.drop_guard(),
             socket: None,
@@ -387,6 +393,25 @@ impl Peers {
         }
     }
 
+    /// From now on, the certificates of these nodes are refused on all ports.
+    pub fn withdraw_certificates(&self, removed: BTreeSet<NodeId>) {
+        self.context.security.set_removed(removed);
+    }
+
+    /// Refuses a frame with the certificate of a node that has left, whatever epoch it claims. One
+    /// that has just left gets as long to finish its requests as one that stops.
+    pub fn check_withdrawal(&mut self, slot: usize) -> io::Result<()> {
+        let certified = self.incoming.get(slot).and_then(|it| it.certified);
+        let Some(id) = certified.filter(|id| self.context.security.has_left(*id)) else {
+            return Ok(());
+        };
+        let now_us = self.context.clocks.true_us();
+        match self.link(id) {
+            Some(link) if now_us < link.left_us + crate::DRAIN.as_micros() as u64 => Ok(()),
+            _ => Err(crate::access::has_left(id).into()),
+        }
+    }
+
     /// Receives once. Returns whether there may be more.
     pub fn receive(&mut self, slot: usize, buffer: &mut [u8]) -> io::Result<bool> {
         self.incoming.get_mut(slot).map_or(Ok(false), |it| it.socket.receive(buffer))
@@ -435,7 +460,7 @@ impl Peers {
         incoming.is_admitted = result.is_ok();
         // Another cluster's node may call while the member with the same id is connected.
         let is_linked = |it: &Incoming| it.is_admitted && it.from == Some(header.from);
-        let is_member = header.to == id && self.link(header.from).is_some();
+        let is_member = header.to == id && self.link(header.from).is_some_and(|it| !it.has_left);
         match &result {
             Err(why) if is_member && !self.incoming.iter().any(|(_, it)| is_linked(it)) => {
                 self.mismatches.insert(header.from, why.clone())

@@ -11,7 +11,7 @@ use quorate_security::{
     Acceptor, Connector, Credentials, SecurityError, Subject, Timestamp, Users,
 };
 use quorate_strategies::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -19,11 +19,15 @@ use std::sync::Arc;
 /// thirds of its life stay clear of that.
 const WARNING_DAYS: u16 = 21;
 
-/// The contents of the files that `cluster.tls` and `cluster.users` name.
+/// Who may use a node: the contents of the files that `cluster.tls` and `cluster.users` name.
 #[derive(Default)]
 pub struct Security {
     tls: Option<(NodeId, Tls)>,
     users: Option<PathBuf>,
+    /// Only the node's own account and root may connect.
+    is_private: bool,
+    /// The nodes that have left the cluster. Their certificates no longer count.
+    removed: ArcSwap<BTreeSet<NodeId>>,
     loaded_tls: ArcSwap<LoadedTls>,
     loaded_users: ArcSwap<Users>,
     /// Held from reading files until their contents are in use, so that old ones never win.
@@ -66,7 +70,8 @@ impl Security {
     /// If one is invalid, or if the certificate has expired or belongs to another node.
     pub fn load(config: &NodeConfig) -> Result<Arc<Security>, SecurityError> {
         let tls = config.cluster.tls.clone().map(|tls| (config.id, tls));
-        let security = Security { tls, users: config.cluster.users.clone(), ..Security::default() };
+        let (users, is_private) = (config.cluster.users.clone(), config.cluster.is_private());
+        let security = Security { tls, users, is_private, ..Security::default() };
         security.reload()?;
         Ok(Arc::new(security))
     }
@@ -137,6 +142,7 @@ impl Security {
     /// Whether these are the files that `config` names.
     pub(crate) fn belongs_to(&self, config: &NodeConfig) -> bool {
         self.users == config.cluster.users
+            && self.is_private == config.cluster.is_private()
             && self.tls == config.cluster.tls.clone().map(|tls| (config.id, tls))
     }
 
@@ -159,6 +165,18 @@ impl Security {
 
     pub(crate) fn has_users(&self) -> bool {
         self.users.is_some()
+    }
+
+    pub(crate) fn is_private(&self) -> bool {
+        self.is_private
+    }
+
+    pub(crate) fn set_removed(&self, removed: BTreeSet<NodeId>) {
+        self.removed.store(Arc::new(removed));
+    }
+
+    pub(crate) fn has_left(&self, id: NodeId) -> bool {
+        self.removed.load().contains(&id)
     }
 
     pub(crate) fn with_users<T>(&self, read: impl FnOnce(&Users) -> T) -> T {

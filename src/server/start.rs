@@ -182,6 +182,12 @@ pub fn run_setup(
     for it in config.warnings() {
         tracing::warn!("`{}` is {}; recommended: {}", it.field, it.found, it.allowed);
     }
+    if security.is_private() && !quorate_platform::tells_accounts() {
+        tracing::warn!(
+            "this system does not tell whose a connection is, so every local account has full \
+             access; `cluster.users` prevents that"
+        );
+    }
     listener::raise_limit();
     super::strategies::watch(&config);
     let mut builder = match config.threads {

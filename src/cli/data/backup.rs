@@ -16,8 +16,7 @@ use level::{Covered, IsLevelGiven};
 use quorate_api::scan::{Detail, Scan};
 use quorate_api::{Level, token};
 use serde_json::{Value, json};
-use std::fs::{DirBuilder, File, TryLockError};
-use std::os::unix::fs::DirBuilderExt;
+use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -156,7 +155,7 @@ fn report(archive: &Archive, json: bool) -> anyhow::Result<()> {
 }
 
 fn lock(folder: &Path) -> anyhow::Result<File> {
-    DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+    quorate_platform::private::create_folder(folder)?;
     let lock = File::open(folder)?;
     match lock.try_lock() {
         Err(TryLockError::WouldBlock) => bail!("another backup is writing to it"),

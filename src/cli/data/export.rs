@@ -37,6 +37,7 @@ pub struct Args {
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { prefix, from, config, partial, transfer } = args;
+    crate::cli::restrict_output();
     let (prefix, level) = (prefix.unwrap_or_default(), transfer.level);
     if let Some(from) = from {
         let has_gaps = match !from.join(MANIFEST).exists() && folder::is_one(&from) {

@@ -65,6 +65,7 @@ fn key(text: &str) -> Result<Key, String> {
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let inspection = args.place.inspect()?;
+    crate::cli::restrict_output();
     let failed = match lines(&inspection, args) {
         Ok(lines) => write(lines, args)?,
         Err(

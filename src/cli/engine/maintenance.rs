@@ -87,6 +87,10 @@ fn copy(
     let to = if is_node { data.join(ENGINE) } else { engine_folder(to) };
     mark_restored(data)?;
     source.copy_to(&to)?;
+    // It may have existed, and links keep the modes of their files.
+    if let Err(error) = quorate_platform::private::restrict_path(&to) {
+        say(format!("warning: other accounts may read {}: {error}", to.display()));
+    }
     if !is_old {
         close_as_incomplete(Lsm::open(&LsmConfig::default(), &to, Box::new(NoCompaction))?)?;
     }

@@ -92,6 +92,7 @@ pub(super) const ALL: &[(&str, &str)] = &[
         "users prune certs/users.yaml shop",
     ),
     ("Lock a user out", "users remove certs/users.yaml shop"),
+    ("Accept a new certificate from your own CA", "users allow certs/users.yaml shop shop.crt"),
     ("Read from the local cluster", "get user:1"),
     ("Read from another cluster, asking all replicas", "get user:1 --cluster db1:7101 --level all"),
     ("Write a value", "put user:1 Ada"),

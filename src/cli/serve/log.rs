@@ -2,6 +2,7 @@
 
 use anyhow::Context;
 use std::collections::BTreeMap;
+use std::io::{self, Write};
 use std::sync::{Mutex, PoisonError};
 use std::{env, panic};
 use tracing_subscriber::filter::{LevelFilter, Targets};
@@ -32,7 +33,7 @@ pub fn filter(setting: Option<&str>) -> anyhow::Result<Targets> {
 pub fn start(filter: Targets, json: bool) -> Handle {
     let (filter, handle) = reload::Layer::new(filter);
     let log = tracing_subscriber::registry().with(filter);
-    let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
+    let lines = tracing_subscriber::fmt::layer().with_writer(|| Entries(io::stderr()));
     // The node outlives its terminal, and reporting a failed write there would panic.
     let lines = lines.log_internal_errors(false);
     match json {
@@ -41,6 +42,22 @@ pub fn start(filter: Targets, json: bool) -> Handle {
     }
     thin_out_panics();
     handle
+}
+
+/// Takes one entry in each write, and indents its further lines. So a name or a message from
+/// elsewhere cannot pass for an entry of its own.
+struct Entries<W>(W);
+
+impl<W: Write> Write for Entries<W> {
+    fn write(&mut self, entry: &[u8]) -> io::Result<usize> {
+        let text = String::from_utf8_lossy(entry);
+        let text = text.trim_end_matches('\n').replace('\n', "\n  ").replace('\r', r"\r");
+        self.0.write_all((text + "\n").as_bytes()).map(|()| entry.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
+    }
 }
 
 /// Prints ever fewer of the panics of one place. The engine `btree` catches one at each read of a
@@ -55,4 +72,16 @@ fn thin_out_panics() {
             print(info);
         }
     }));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_text_begins_an_entry_of_its_own() {
+        let mut log = Entries(Vec::new());
+        assert!(log.write_all(b"INFO rack a\nWARN b\rWARN c\n").is_ok());
+        assert_eq!(log.0, b"INFO rack a\n  WARN b\\rWARN c\n");
+    }
 }

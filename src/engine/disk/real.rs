@@ -2,12 +2,13 @@
 
 use super::{Disk, File, Mode};
 use crate::lock::Lock;
+use quorate_platform::private;
 use rustix::buffer::spare_capacity;
 use rustix::io::{pread, retry_on_intr};
 use std::any::Any;
 use std::fs::{self, OpenOptions};
 use std::io;
-use std::os::unix::fs::{FileExt, MetadataExt};
+use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ pub struct Real;
 impl Disk for Real {
     fn open(&self, path: &Path, mode: Mode) -> io::Result<Arc<dyn File>> {
         let mut options = OpenOptions::new();
-        options.read(true);
+        options.read(true).mode(private::FILE_MODE);
         match mode {
             Mode::Read => &mut options,
             Mode::Write => options.write(true),
@@ -47,7 +48,9 @@ impl Disk for Real {
         // Linux lets nobody link a file of another user that he may only read.
         match fs::hard_link(from, to) {
             Err(error) if matches!(error.kind(), CrossesDevices | PermissionDenied) => {
-                let mut copy = fs::File::create_new(to)?;
+                let mut options = OpenOptions::new();
+                let mut copy =
+                    options.write(true).create_new(true).mode(private::FILE_MODE).open(to)?;
                 io::copy(&mut fs::File::open(from)?, &mut copy)?;
                 copy.sync_all()
             }
@@ -63,10 +66,7 @@ impl Disk for Real {
         if let Some(above) = above {
             self.create_dir(above)?;
         }
-        match fs::create_dir(dir) {
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists && dir.is_dir() => {}
-            made => made?,
-        }
+        private::create_folder(dir)?;
         self.sync_dir(above.unwrap_or(Path::new(".")))
     }
 

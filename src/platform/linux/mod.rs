@@ -1,10 +1,12 @@
 //! The Linux implementation.
 
+mod accounts;
 mod cgroup;
 mod clock;
 mod machine;
 mod process;
 
+pub use accounts::*;
 pub use clock::*;
 pub use machine::*;
 pub use process::*;

@@ -13,6 +13,9 @@ pub enum Rule {
     Probe,
     /// The same content on every node: open to anyone.
     Static,
+    /// Figures without keys, for a monitor that runs under its own account or on another machine.
+    /// With users it is like the next one.
+    Metrics,
     /// Describes the cluster: any authenticated user.
     User,
     /// Any authenticated user; each request in it is then checked by [`of_request`].
@@ -20,6 +23,7 @@ pub enum Rule {
     /// Changes the cluster: the role admin for all keys. Logged.
     Admin,
     /// The same role, for what is not yet known to change anything. Only a refusal is logged.
+    /// A node that has left may ask this much, since that is how it learns of its removal.
     AdminQuery,
 }
 
@@ -33,7 +37,7 @@ pub(super) const ROUTES: &[(&str, &str, Rule)] = &[
     ("PUT", "/v1/kv/", Rule::Keys),
     ("DELETE", "/v1/kv/", Rule::Keys),
     ("GET", "/v1/status", Rule::User),
-    ("GET", "/metrics", Rule::User),
+    ("GET", "/metrics", Rule::Metrics),
     ("GET", "/v1/admin/compact", Rule::Admin),
     ("POST", "/v1/admin/compact", Rule::Admin),
     ("PUT", "/v1/faults", Rule::Admin),

@@ -333,9 +333,12 @@ impl Driver {
         let admitted = self.peers.admit(place, &header, &self.node);
         let is_behind = header.epoch < self.node.epoch();
         let is_out = self.peers.is_out_of_touch(header.from, is_behind, self.now.mono_us);
+        let certificate = self.peers.check_withdrawal(place);
+        let is_out = is_out || certificate.is_err();
         if admitted.is_ok() && !is_foreign && header.to == self.shared.id() && is_out {
             self.refuse_if_removed(&header)?;
         }
+        certificate?;
         // A caller with another id matters only if it began with this node's file. Then the first
         // members may have lost their disks, and founded a second cluster.
         let is_unrelated = is_foreign && admitted.is_err();

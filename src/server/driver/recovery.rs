@@ -14,6 +14,7 @@ pub(super) fn dismissal(state: &EpochState) -> io::Error {
 impl Driver {
     /// Keeps a link to each member that is not lost.
     pub(super) fn link_to(&mut self, members: &ClusterState) {
+        self.peers.withdraw_certificates(members.removed.clone());
         let linked = members.addresses.iter().filter(|(id, _)| !members.removed.contains(id));
         self.peers.set_members(&linked.map(|(id, at)| (*id, at.grpc.clone())).collect());
     }

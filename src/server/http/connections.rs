@@ -29,7 +29,7 @@ impl Connections {
         let (node, (permit, activity)) = (Arc::clone(&self.node), self.node.slots.admit());
         self.handshakes.spawn(async move {
             let acceptor = node.security.acceptor().preferring_http1();
-            let stream = activity.unless_evicted(handshake(acceptor, tcp, &activity)).await?;
+            let stream = activity.unless_evicted(handshake(acceptor, tcp)).await?;
             Some(Connection::new(stream.ok()?, permit, activity, &node))
         });
     }

@@ -83,6 +83,14 @@ use std::task::{Poll, ready};
 const CLOSE: [(header::HeaderName, header::HeaderValue); 1] =
     [(header::CONNECTION, header::HeaderValue::from_static("close"))];
 
+/// For every response that does not set them itself. A stored value has the content type that its
+/// writer chose, but must neither run as a page of this origin nor be loaded into another page.
+const INERT: [(header::HeaderName, &str); 3] = [
+    (header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'; frame-ancestors 'none'"),
+    (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    (header::HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
+];
+
 /// All routes of a node.
 pub fn router(node: Arc<NodeHandle>) -> Router {
     versioned(&node)
@@ -160,6 +168,9 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
         head.headers.extend(CLOSE);
     }
     head.headers.insert(header::CACHE_CONTROL, header::HeaderValue::from_static("no-store"));
+    for (name, value) in INERT {
+        head.headers.entry(name).or_insert(header::HeaderValue::from_static(value));
+    }
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
     call.has_body(body.len());
     let room = Arc::new(room);

@@ -16,7 +16,7 @@ const HEADERS: [(&str, &str); 2] = [
         "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; \
          connect-src 'self'; img-src data:; form-action 'none'; frame-ancestors 'none'",
     ),
-    // Stored HTML values share this origin, and must not reach the token in an open page.
+    // The page that has opened this one gets no handle on it.
     ("cross-origin-opener-policy", "same-origin"),
 ];
 

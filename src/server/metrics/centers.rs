@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 pub(super) fn register(registry: &mut Registry, Report { node, driver, .. }: &Report) {
     let own = node.members.iter().find(|it| it.id == node.id);
     let from = own.map_or("", |it| it.member.data_center.as_str());
-    let labels = |to: &str| vec![("from", escaped(from)), ("to", escaped(to))];
+    let labels = |to: &str| vec![("from", from.to_string()), ("to", to.to_string())];
     let mut centers = BTreeMap::<&str, (u64, u64)>::new();
     for peer in &node.members {
         let (bytes, behind_us) = centers.entry(&peer.member.data_center).or_default();
@@ -25,9 +25,4 @@ pub(super) fn register(registry: &mut Registry, Report { node, driver, .. }: &Re
     let lags = lags.map(|(to, lag)| (labels(to), Buckets::of_durations(lag)));
     let about = "From the arrival of a write to its acknowledgements, by `from` and `to`";
     registry.register("data_center_lag_seconds", about, Family(lags.collect()));
-}
-
-/// The encoder writes label values as they are.
-fn escaped(name: &str) -> String {
-    name.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
 }

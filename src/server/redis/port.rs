@@ -35,7 +35,7 @@ async fn admit(
 ) -> Option<()> {
     let set = quorate_platform::set_unacknowledged_timeout(&socket2::SockRef::from(&tcp), UNREAD);
     set.unwrap_or_else(|error| tracing::debug!("options of a socket: {error}"));
-    let opening = handshake(node.security.acceptor(), tcp, &activity);
+    let opening = handshake(node.security.acceptor(), tcp);
     let stream = activity.unless_evicted(opening).await?.ok()?;
     let (_watched, settled_or_closed) = oneshot::channel();
     let newcomer = Newcomer { permit, activity: Arc::clone(&activity), _watched };

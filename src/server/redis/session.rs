@@ -53,7 +53,7 @@ pub struct Newcomer {
 
 impl Session {
     pub fn new(handle: Arc<NodeHandle>, stream: &Stream, newcomer: Newcomer) -> Session {
-        let remote = Remote::of(stream);
+        let remote = Remote::of(stream, &handle.security);
         let needs_no_token = !handle.security.has_users() || stream.subject().is_some();
         let caller = needs_no_token.then(|| remote.authenticate(&handle.security, None).ok());
         Session {
@@ -83,6 +83,9 @@ impl Session {
     }
 
     fn unauthenticated(&self, usual: Error) -> Error {
+        if let Err(denied) = self.remote.check_account() {
+            return denied.into();
+        }
         let plaintext = "this node requires TLS; use rediss:// or `redis-cli --tls`";
         if self.is_encrypted { usual } else { Prefix::NoAuth.with(plaintext) }
     }
@@ -110,7 +113,7 @@ impl Session {
 
     /// Counts an authenticated connection against the limit for clients, or ends it.
     pub fn settle(&mut self) -> Result<(), Error> {
-        self.caller()?;
+        self.caller()?.check_login()?;
         if let Some(Newcomer { activity, .. }) = &self.newcomer {
             let settled = self.handle.slots.settle(activity, Class::Client);
             settled.inspect_err(|_| self.is_closing = true)?;

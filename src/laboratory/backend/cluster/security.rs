@@ -57,23 +57,25 @@ impl Security {
         host.create_dir(folder.clone())?;
         write("ca.crt", &own.ca)?;
         write("users.yaml", &users.to_yaml())?;
-        if let Some((chain, key)) = &own.certificate {
-            write(&format!("{id}.crt"), chain)?;
-            write(&format!("{id}.key"), key.expose())?;
+        for (name, credentials) in [(id.to_string(), &own), ("admin".to_string(), &self.admin)] {
+            if let Some((chain, key)) = &credentials.certificate {
+                write(&format!("{name}.crt"), chain)?;
+                write(&format!("{name}.key"), key.expose())?;
+            }
         }
         config.tls = Some(Tls::in_folder(&folder));
         config.users = Some(folder.join("users.yaml"));
         Ok(())
     }
 
-    /// For a command that runs on the member's host, with its certificate.
+    /// For a command that runs on the member's host. Its own certificate ends when it leaves.
     pub fn flags(&self, member: Member) -> [String; 3] {
         let folder = self.folder(member);
-        let (folder, id) = (folder.display(), member.id);
+        let folder = folder.display();
         [
             format!("--tls-ca={folder}/ca.crt"),
-            format!("--tls-cert={folder}/{id}.crt"),
-            format!("--tls-key={folder}/{id}.key"),
+            format!("--tls-cert={folder}/admin.crt"),
+            format!("--tls-key={folder}/admin.key"),
         ]
     }
 

@@ -39,6 +39,9 @@ impl Remote {
     }
 
     async fn forward(self, mut local: TcpStream) -> io::Result<(u64, u64)> {
+        if quorate_platform::is_other_account(local.peer_addr(), local.local_addr()) {
+            return Err(io::ErrorKind::PermissionDenied.into());
+        }
         local.set_nodelay(true)?;
         tokio::io::copy_bidirectional(&mut local, &mut self.connect().await?).await
     }

@@ -124,6 +124,26 @@ async fn a_reload_applies_to_open_sessions_and_a_failed_one_changes_nothing() {
 }
 
 #[tokio::test]
+async fn a_name_that_is_used_again_revives_no_certificate_and_no_session() {
+    let (node, name) = (Node::start().await, "writer".parse::<UserName>().unwrap());
+    let issue = || Some(node.authority.issue(&Subject::User(name.clone()), &[], 1).unwrap());
+    let [old, new] = [issue(), issue()];
+    let mut open = node.session(&old).await.unwrap();
+    let mut users = users();
+    let user = users.remove(&name).unwrap();
+    users.users.insert(name.clone(), user);
+    let chain = &new.as_ref().unwrap().certificate.as_ref().unwrap().0;
+    assert!(users.allow(&name, Fingerprint::of_pem(chain).unwrap()));
+    assert!(node.reload("users", &users.to_yaml()));
+    let get = quorate_api::Operation::Get;
+    assert_eq!(open.request(&get).await, Ok(Outcome::Unauthenticated));
+    for (who, outcome) in [(old, Outcome::Unauthenticated), (new, Outcome::Served)] {
+        assert_eq!(node.call(&who, &calls::Call::Requests(get.clone())).await, outcome);
+        assert_eq!(node.redis(&who, &["get app-k"]).await.unwrap(), [outcome]);
+    }
+}
+
+#[tokio::test]
 async fn a_reload_replaces_the_certificate_once_all_files_fit() {
     let (node, next) = (Node::start().await, Authority::generate().unwrap());
     let own = next.issue(&Subject::Node(NodeId(1)), &[], 1).unwrap();
@@ -178,7 +198,8 @@ async fn only_who_may_read_all_keys_learns_where_ordered_ranges_were_split() {
 #[tokio::test]
 async fn a_web_page_cannot_borrow_the_certificate_of_its_browser() {
     let (node, subject) = (Node::start().await, Some(Subject::User(UserName::admin())));
-    let remote = Remote { address: None, is_encrypted: true, subject };
+    let certificate = Fingerprint::of_pem(node.authority.certificate()).ok();
+    let remote = Remote { is_encrypted: true, subject, certificate, ..Remote::default() };
     let mut headers = HeaderMap::new();
     for (name, value, passes) in [
         ("accept", "*/*", true),
@@ -186,6 +207,7 @@ async fn a_web_page_cannot_borrow_the_certificate_of_its_browser() {
         ("authorization", "bearer admin", true),
     ] {
         headers.insert(name, value.parse().unwrap());
-        assert_eq!(remote.authenticate_request(&node.security, &headers).is_ok(), passes, "{name}");
+        let caller = remote.authenticate_request(&node.security, &node.config, None, &headers);
+        assert_eq!(caller.is_ok(), passes, "{name}");
     }
 }

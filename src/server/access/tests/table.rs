@@ -276,6 +276,28 @@ async fn every_route_rpc_and_frame_is_checked() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
+#[tokio::test]
+async fn a_node_that_has_left_can_only_learn_that() {
+    let node = Node::start().await;
+    let n2 = Some(node.authority.issue(&Subject::Node(NodeId(2)), &[], 1).unwrap());
+    // The driver publishes the removed nodes again with each epoch, and the second is its last.
+    while !node.http(&n2, "GET /v1/status").await.unwrap().contains("\"epoch\":2") {
+        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+    }
+    let mut open = node.session(&n2).await.unwrap();
+    node.security.set_removed([NodeId(2)].into());
+    assert_eq!(open.request(&Operation::Get).await, Ok(Outcome::Forbidden));
+    for (name, call, need) in rows() {
+        let asks_for_members = matches!(&call, Call::Rpc(path, body)
+            if path.ends_with("/ChangeMembers") && body.is_empty());
+        let is_served = need == Nothing || asks_for_members;
+        let expected = if is_served { Outcome::Served } else { Outcome::Forbidden };
+        assert_eq!(node.call(&n2, &call).await, expected, "{name}");
+    }
+    let commands = ["get k", "set k v", "info", "flushall"];
+    assert_eq!(node.redis(&n2, &commands).await.unwrap(), [Outcome::Forbidden; 4]);
+}
+
 /// Redis commands, separated by commas. `K` stands for the key.
 const REDIS: &[(&str, Need)] = &[
     ("multi,discard,exec,auth a b c", Nothing),
