@@ -1,5 +1,6 @@
 //! The Redis port of running nodes, through a plain socket.
 
+mod answers;
 mod applications;
 mod programs;
 
@@ -16,6 +17,9 @@ const KEYSPACES: &str = "keyspaces: [{name: l, prefix: 'l:', linearizable: true}
     {name: c, prefix: 'c:', conflict: {crdt: {type: pn_counter}}}, \
     {name: s, prefix: 's:', conflict: {crdt: {type: or_set}}}, \
     {name: g, prefix: 'g:', conflict: {crdt: {type: g_set}}}], timing: {write_timeout_ms: 20000}";
+
+/// Allows what Redis would answer differently.
+const RELAXED: &str = "redis_multi: batch, redis_counts: estimate";
 
 fn start(nodes: usize, settings: &str) -> (Cluster, Vec<SocketAddr>) {
     let settings = format!("{{replication: {{n: {nodes}}}, {settings}}}");
@@ -92,7 +96,7 @@ fn large_set(bytes: usize) -> String {
 
 #[test]
 fn each_keyspace_serves_its_commands_in_pipeline_order() {
-    let (cluster, ports) = start(3, KEYSPACES);
+    let (cluster, ports) = start(3, &format!("{KEYSPACES}, {RELAXED}"));
     let mut client = Client::new(ports[0]);
     let strings = "GET @a => $-1; TTL @a => :-2; SET @a hello => +OK; TTL @a => :-1
         STRLEN @a => :5; GETRANGE @a 1 -2 => ell; TYPE @a => +string; TYPE @b => +none
@@ -137,7 +141,7 @@ fn each_keyspace_serves_its_commands_in_pipeline_order() {
 
 #[test]
 fn a_scan_continues_on_any_node_and_returns_each_key_once() {
-    let (_cluster, ports) = start(3, "engine: memory");
+    let (_cluster, ports) = start(3, "engine: memory, redis_multi: batch");
     let keys = Vec::from_iter((0..2_100).map(|it| format!("k{it:04}")));
     let mut clients = Vec::from_iter(ports.into_iter().map(Client::new));
     clients[0].expect(&format!("MSET {} v => +OK; DBSIZE => :2100", keys.join(" v ")));
@@ -170,7 +174,11 @@ fn refused_commands_change_nothing_and_say_what_helps() {
     );
     for (bad, first) in [
         ("POST / HTTP/1.1".to_string(), "closed"),
-        ("GET / HTTP/1.1\r\nHost: a".to_string(), "-ERR wrong number"),
+        ("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n".to_string(), "closed"),
+        ("GET / HTTP/1.1\r\nHost: a".to_string(), "closed"),
+        ("SET /k HTTP/1.1\r\nHost: a".to_string(), "closed"),
+        ("Host: a".to_string(), "closed"),
+        ("\x16\x03\x01".to_string(), "closed"),
         ("*1\r\n*1".to_string(), "-ERR Protocol error"),
         ("*1\r\n$536870913".to_string(), "-ERR Protocol error: invalid bulk length"),
         (large_set(8 << 20).replace("$3\r\nSET", "$4\r\nAUTH"), "-ERR Protocol error"),
@@ -231,8 +239,12 @@ fn errors_tell_an_unknown_outcome_from_a_refusal() {
     cluster.signal(2, Signal::STOP);
     until("a write times out", || client.ask("SET k v").starts_with("-UNCERTAIN"));
     assert_eq!(metric(&cluster, "errors_total{prefix=\"UNCERTAIN\"}"), 1.0);
+    // More than the window of a connection.
+    let behind = "SET unlocked v => -TRYAGAIN not run…; ".repeat(200);
+    client.expect(&format!("SET k v => -UNCERTAIN…; {behind} PING => +PONG"));
     cluster.signal(2, Signal::CONT);
     until("n2 is back", || client.ask("SET k v") == "+OK");
+    until("a read succeeds", || client.ask("EXISTS unlocked") == ":0");
     cluster.signal(2, Signal::TERM);
     until("a write is refused", || client.ask("SET k v").starts_with("-TRYAGAIN too few"));
     assert!(client.ask("GET k").ends_with("; no answer from n2 (down)"));
@@ -309,7 +321,7 @@ fn a_taken_port_stops_a_node_only_if_it_was_asked_for() {
 #[test]
 fn a_scan_of_key_ranges_is_in_order_however_long_the_common_prefix() {
     let settings = "engine: memory, strategies: {partitioning: ranges}, limits: {key_bytes: 1024}";
-    let (_cluster, ports) = start(1, settings);
+    let (_cluster, ports) = start(1, &format!("{settings}, {RELAXED}"));
     let long = (0..9_000).map(|it| format!("{}{it:04}", "tenant/42/".repeat(90)));
     let keys = Vec::from_iter(["a".into()].into_iter().chain(long).chain(["z".into()]));
     let mut client = Client::new(ports[0]);

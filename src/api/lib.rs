@@ -328,7 +328,8 @@ pub enum Operation {
     /// Changes a set. A remove affects the adds that the context covers, or without a context
     /// those that a read finds.
     Set(SetChange),
-    /// A get that returns only the newest of several siblings.
+    /// A get that returns only the newest of several siblings. For a deleted linearizable key, its
+    /// context is the version of the delete.
     GetNewest,
     /// Reads one page of keys; [`scan::Page::unpack`] finds it in the answer. Without a cursor it
     /// begins at the token of the request's key, or at the first token if that key is empty.

@@ -42,6 +42,9 @@ pub struct Args {
     /// Enable fault injection through `PUT /v1/faults`
     #[arg(long)]
     allow_faults: bool,
+    /// No cluster has run in the folder.
+    #[arg(skip)]
+    is_new: bool,
 }
 
 const HTTP_OFFSET: u16 = 100;
@@ -90,6 +93,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     }
     let default = || super::redis_port::choose(Ipv4Addr::LOCALHOST, args.port, args.nodes);
     args.redis_port = args.redis_port.or_else(default);
+    args.is_new = args.data.as_ref().is_none_or(|it| !it.join("n1").exists());
     let temporary;
     let folder = match &args.data {
         Some(folder) => folder.as_path(),
@@ -164,6 +168,9 @@ impl Args {
         }
         sources.overrides.extend(self.redis.overrides());
         sources.overrides.extend(self.set.iter().cloned());
+        if self.is_new {
+            super::redis::found_with_databases(&mut sources);
+        }
         sources
     }
 

@@ -4,7 +4,7 @@ use super::access::ClusterArgs;
 use super::{keyspace, print_result};
 use quorate_api::keyspace::Keyspace;
 use quorate_client::Client;
-use quorate_config::Override;
+use quorate_config::{Override, Sources};
 use serde_json::json;
 use std::process::ExitCode;
 
@@ -30,19 +30,42 @@ enum Command {
 #[derive(Debug, clap::Args)]
 #[group(skip)]
 pub struct Flags {
-    /// Give a new cluster 16 Redis databases whose keys are all linearizable
-    #[arg(long, value_parser = ["redis"])]
+    /// `redis` gives a new cluster 16 linearizable Redis databases, and allows long keys. With
+    /// `none`, Redis clients share the keys of HTTP and gRPC clients [default without a file: only
+    /// the databases]
+    #[arg(long, value_parser = ["redis", "none"])]
     profile: Option<String>,
-    /// What becomes of a Redis MULTI block with several keys; `batch` runs it atomically per key
-    /// [default: refuse]
+    /// `batch` allows a Redis MSET or MULTI block with several keys, and runs a pipeline's commands
+    /// on different keys in any order [default: refuse]
     #[arg(long, value_name = "MODE", value_parser = ["refuse", "batch"])]
     redis_multi: Option<String>,
+    /// `estimate` allows DEL, INCR, SADD and SREM on keys that are not linearizable, where two
+    /// clients can get the same count [default: refuse]
+    #[arg(long, value_name = "MODE", value_parser = ["refuse", "estimate"])]
+    redis_counts: Option<String>,
 }
 
 impl Flags {
     pub fn overrides(&self) -> impl Iterator<Item = Override> {
-        let all = [("cluster.profile", &self.profile), ("cluster.redis_multi", &self.redis_multi)];
-        all.into_iter().filter_map(|(path, value)| Some(Override::new(path, value.clone()?)))
+        let all = [
+            ("cluster.profile", &self.profile),
+            ("cluster.redis_multi", &self.redis_multi),
+            ("cluster.redis_counts", &self.redis_counts),
+        ];
+        all.into_iter().filter_map(|(path, value)| {
+            Some(Override::new(path, Some(value.clone()?).filter(|it| it != "none")))
+        })
+    }
+}
+
+/// Gives a cluster that is about to be founded the Redis databases, so that all commands work. Not
+/// if its settings say what its keys are: Redis clients then share those.
+pub fn found_with_databases(sources: &mut Sources) {
+    const CHOICES: [&str; 5] =
+        ["profile", "keyspaces", "redis_counts", "replication.linearizable", "strategies.conflict"];
+    if !CHOICES.iter().any(|it| sources.is_overridden(&format!("cluster.{it}"))) {
+        let databases = json!([Keyspace::for_redis(true)]);
+        sources.overrides.push(Override::new("cluster.keyspaces", databases));
     }
 }
 

@@ -85,10 +85,20 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
         let address = default_redis(&sources.load_setup()?);
         sources.overrides.push(Override::new("listen.redis", address.map(String::from)));
     }
+    if sources.file.is_none() && founds_with_redis(&sources.load_setup()?) {
+        super::redis::found_with_databases(&mut sources);
+    }
     let mut start = StartOptions::from(UnderTest { allow_faults, power_cuts, first_start });
     start.at_once |= args.at_once;
     start.new_cluster |= args.new_cluster;
     serve(sources, args.log_json, start)
+}
+
+/// Whether this node is about to found a cluster alone, and has a Redis port.
+fn founds_with_redis(config: &NodeSetup) -> bool {
+    let is_empty = !config.data.read_dir().is_ok_and(|mut it| it.next().is_some());
+    let is_alone = config.members.len() == 1 && config.join.is_empty();
+    is_empty && is_alone && config.cluster_id.is_none() && config.listen_redis().is_some()
 }
 
 /// Always on loopback, wherever the other ports are: a firewall may know only those.

@@ -51,7 +51,7 @@ use schemars::JsonSchema;
 pub use security::{Tls, TlsMode};
 use serde::{Deserialize, Serialize};
 pub use setup::{
-    ClusterExtras, Found, LimitsExtras, NodeExtras, NodeSetup, Profile, RedisMulti,
+    ClusterExtras, Found, LimitsExtras, NodeExtras, NodeSetup, Profile, RedisCounts, RedisMulti,
     ReplicationExtras, StrategiesExtras, TimingExtras,
 };
 pub use sources::{Override, Sources};

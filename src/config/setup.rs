@@ -64,11 +64,17 @@ pub struct ClusterExtras {
     /// existing cluster gains databases 1 to 15, and database 0 keeps its keys.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<Profile>,
-    /// What becomes of a Redis `MULTI` block with several keys: `refuse`, or `batch`, which runs it
-    /// atomically for each key, but not across them.
+    /// With `refuse`, a Redis `MSET` or `MULTI` block with several keys is refused, and a pipeline
+    /// takes effect in order. With `batch`, all three run concurrently for different keys, and are
+    /// atomic and ordered only for each key.
     #[serde(skip_serializing_if = "RedisMulti::refuses")]
     #[schemars(extend("default" = "refuse"))]
     pub redis_multi: RedisMulti,
+    /// What becomes of the Redis commands `DEL`, `INCR`, `SADD` and `SREM` on keys that are not
+    /// linearizable: `refuse`, or `estimate`, with which two clients can get the same count.
+    #[serde(skip_serializing_if = "RedisCounts::refuses")]
+    #[schemars(extend("default" = "refuse"))]
+    pub redis_counts: RedisCounts,
     /// Threads that read, write and encrypt for the connections of Redis clients and of the Rust
     /// library. With 0, the thread that runs the protocol does that. Each needs a free core.
     #[serde(skip_serializing_if = "is_zero")]
@@ -99,6 +105,21 @@ pub enum RedisMulti {
 impl RedisMulti {
     fn refuses(&self) -> bool {
         *self == RedisMulti::Refuse
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RedisCounts {
+    #[default]
+    Refuse,
+    Estimate,
+}
+
+impl RedisCounts {
+    fn refuses(&self) -> bool {
+        *self == RedisCounts::Refuse
     }
 }
 

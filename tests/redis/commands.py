@@ -62,7 +62,8 @@ NAMES = {form.split()[0] for form in FORMS + RARE}
 
 
 class Commands:
-    def __init__(self, seed):
+    def __init__(self, seed, batches):
+        self.batches = batches
         self.random, self.deadlines, self.start_s = random.Random(seed), set(), int(time.time())
         self.pick = self.random.choice
 
@@ -129,7 +130,10 @@ class Commands:
         return self.several(["key"], [1, 2, 5])
 
     def pairs(self):
-        return self.several(["key value"], [1, 2, 5])
+        pairs = self.several(["key value"], [1, 2, 5])
+        if not self.batches:
+            pairs[::2] = pairs[:1] * (len(pairs) // 2)
+        return pairs
 
     def pattern(self):
         return self.pick(PATTERNS)

@@ -1,4 +1,4 @@
-"""Usage: python django_site.py BACKEND URL. A site's cache and logins. Run by test_libraries.py."""
+"""A site's cache and logins. Usage: python django_site.py BACKEND URL REDIS_MULTI"""
 
 import sys
 import unittest
@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 import django
 from django.conf import settings
 
-BACKEND, URL = sys.argv[1:]
+BACKEND, URL, MULTI = sys.argv[1:]
 settings.configure(
     SECRET_KEY="test",
     CACHES={"default": {"BACKEND": BACKEND, "LOCATION": URL}},
@@ -25,7 +25,10 @@ from django.test import Client  # noqa: E402
 expect = unittest.TestCase().assertEqual
 
 expect([cache.add("new", it, 9000) for it in "ab"], [True, False])
-cache.set_many({"a": [1], "b": "two"}, 9000)
+if MULTI == "batch":
+    cache.set_many({"a": [1], "b": "two"}, 9000)
+else:
+    expect([cache.add("a", [1], 9000), cache.add("b", "two", 9000)], [True, True])
 expect(cache.get_many(["a", "b", "c"]), {"a": [1], "b": "two"})
 expect((cache.touch("a", None), cache.touch("c"), cache.get_or_set("c", 3)), (True, False, 3))
 cache.set("k" * 250, "portable")
@@ -36,7 +39,11 @@ with ThreadPoolExecutor(8) as pool:
 if hasattr(cache, "lock"):
     with cache.lock("job", timeout=9000):
         expect(cache.lock("job").acquire(blocking=False), False)
-    expect((cache.ttl("a"), cache.delete_pattern("[ab]")), (None, 2))
+    expect(cache.ttl("a"), None)
+    if MULTI == "batch":
+        expect(cache.delete_pattern("[ab]"), 2)
+cache.delete_many(["c", "hits", "none"])
+expect(cache.get_many(["c", "hits", "new"]), {"new": "a"})
 
 call_command("migrate", verbosity=0)
 get_user_model().objects.create_user("ada", password="secret")

@@ -14,6 +14,8 @@ from wire import HANG_LIMIT_S, encode
 TIMEOUTS = {"socket_timeout": HANG_LIMIT_S, "socket_connect_timeout": HANG_LIMIT_S}
 SETTINGS = {
     **PATIENT,
+    "redis_multi": "batch",
+    "redis_counts": "estimate",
     "keyspaces": [
         {"name": "atomic", "prefix": "atomic:", "linearizable": True},
         # The keys of redis-benchmark.

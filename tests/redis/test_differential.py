@@ -46,10 +46,13 @@ def scan(ask, *options):
 
 
 class Differential(unittest.TestCase):
+    multi = "refuse"
+
     @classmethod
     def setUpClass(cls):
         cls.valkey = cls.enterClassContext(Valkey())
-        cls.cluster = cls.enterClassContext(Cluster(**PATIENT, profile="redis"))
+        cluster = Cluster(**PATIENT, profile="redis", redis_multi=cls.multi)
+        cls.cluster = cls.enterClassContext(cluster)
 
     def setUp(self):
         self.reference = self.enterContext(Connection(self.valkey.ports[0]))
@@ -74,7 +77,7 @@ class Differential(unittest.TestCase):
     def random_commands(self, protocol):
         for ask in [self.reference, *self.nodes]:
             self.assertEqual(ask("HELLO", protocol)[0], {2: "*", 3: "%"}[protocol])
-        commands = Commands(f"{SEED} {protocol}")
+        commands = Commands(f"{SEED} {protocol}", self.multi == "batch")
         while len(self.history) < COMMANDS:
             node, depth = commands.pick(self.nodes), commands.pick([1] * 10 + [2, 8, 40])
             self.compare(node, [commands.next() for _ in range(depth)])
@@ -126,3 +129,7 @@ class Differential(unittest.TestCase):
             for connection in [self.nodes[0], self.reference]:
                 connection.socket.sendall(line + b"\r\n")
             self.assertEqual(self.nodes[0].reply(), self.reference.reply(), line)
+
+
+class BatchDifferential(Differential):
+    multi = "batch"

@@ -14,9 +14,11 @@ HERE, TOOLS = Path(__file__).parent, Path(os.environ["TOOLS"])
 
 
 class Libraries(unittest.TestCase):
+    multi = "refuse"
+
     @classmethod
     def setUpClass(cls):
-        cluster = Cluster(**PATIENT, profile="redis", redis_multi="batch")
+        cluster = Cluster(**PATIENT, profile="redis", redis_multi=cls.multi)
         cls.ports = cls.enterClassContext(cluster).ports
 
     def url(self, database, node=0):
@@ -27,11 +29,11 @@ class Libraries(unittest.TestCase):
 
     def test_django(self):
         backend = "django.core.cache.backends.redis.RedisCache"
-        self.passes(sys.executable, HERE / "django_site.py", backend, self.url(0))
+        self.passes(sys.executable, HERE / "django_site.py", backend, self.url(0), self.multi)
 
     def test_django_redis(self):
         backend = "django_redis.cache.RedisCache"
-        self.passes(sys.executable, HERE / "django_site.py", backend, self.url(1, 1))
+        self.passes(sys.executable, HERE / "django_site.py", backend, self.url(1, 1), self.multi)
 
     def test_connect_redis_and_rate_limiter_flexible(self):
         self.passes("node", HERE / "express.js", self.url(2, 2))
@@ -63,7 +65,8 @@ class Libraries(unittest.TestCase):
             block.set("count", count + 1)
 
         clients = self.clients(6)
-        replies = clients[0].pipeline().set("count", 0).sadd("faz", "baz").incr("n").execute()
+        pipeline = clients[0].pipeline(transaction=self.multi == "batch")
+        replies = pipeline.set("count", 0).sadd("faz", "baz").incr("n").execute()
         self.assertEqual(replies, [True, 1, 1])
         with ThreadPoolExecutor(3) as pool:
             list(pool.map(lambda it: it.transaction(add, "count"), clients * 10))
@@ -82,3 +85,7 @@ class Libraries(unittest.TestCase):
         self.clients(8)[0].set("k", 1)
         stat = run("sh", "-c", f"timeout 4 stdbuf -oL redis-cli -p {self.ports[0]} --stat || true")
         self.assertRegex(stat.splitlines()[-1], r"^[1-9]\d* +[\d.]+M +[1-9]\d* +0 ")
+
+
+class BatchLibraries(Libraries):
+    multi = "batch"

@@ -54,6 +54,9 @@ pub trait Logic: Any + Send + Sync + UnwindSafe + RefUnwindSafe {
     /// Must return quickly. None: the shell has to compute the result for this value first. The
     /// node then holds the round, and hands its shell a preparation.
     fn run(&self, held: &Held) -> Option<Updated>;
+
+    /// Tells it the version that the key has if its latest run takes effect.
+    fn leaves(&self, _version: &Bytes) {}
 }
 
 /// The logic, and what the coordinator must know of it in advance.

@@ -198,6 +198,7 @@ impl Coordinator {
             (Operation::Restore(record), _) => self.restore(ctx, asked, protocol, record)?,
             (operation, KeyProtocol::Paxos { .. }) => {
                 let action = match operation {
+                    Operation::GetNewest => Action::GetVersioned,
                     Operation::Atomic(atomic) => Action::Atomic(atomic),
                     Operation::Increment(by) if matches!(kind, Kind::Sum) => Action::Sum(by),
                     other => request::change(ctx, other).map_or(Action::Get, Action::Change),

@@ -6,8 +6,9 @@ use super::dispatch;
 use super::error::{Error, Prefix};
 use super::job::{Answered, Errand, Job, Next, Task, Then};
 use super::parser::Parser;
-use super::pipeline::{Order, Pipeline};
+use super::pipeline::{Order, Pipeline, Place};
 use super::program::Unit;
+use super::reads::Reads;
 use super::reply::Value;
 use super::session::Session;
 use super::shared::Shared;
@@ -18,6 +19,7 @@ use bytes::Bytes;
 use quorate_api::atomic::{Report, Status};
 use quorate_api::{Failure, Outcome, Reply};
 use quorate_protocol::{Node, Now};
+use quorate_strategies::conflict::Answer;
 use quorate_wire::TracedReply;
 use std::collections::VecDeque;
 use std::io;
@@ -35,6 +37,9 @@ pub(super) const READ_WEIGHT: usize = 4;
 /// How long input is discarded after the last reply. Closing a socket with unread input resets the
 /// connection, and the client would lose that reply.
 const LINGER_US: u64 = 5_000_000;
+
+const AFTER_DOUBT: &str =
+    "not run, because an earlier write of this pipeline may still take effect";
 
 /// Travels with a request to the node, and says how its command continues.
 pub struct Ticket {
@@ -64,6 +69,9 @@ pub struct Connection {
     output: Buffer,
     parser: Parser,
     pipeline: Pipeline<Job>,
+    reads: Reads<Ticket>,
+    /// The commands below this number were sent behind a write whose outcome is unknown.
+    doubted: u64,
     /// Sums over the jobs in the pipeline.
     job_bytes: usize,
     weight: usize,
@@ -92,6 +100,8 @@ impl Connection {
             output: Buffer::default(),
             parser: Parser::default(),
             pipeline: Pipeline::default(),
+            reads: Reads::default(),
+            doubted: 0,
             job_bytes: 0,
             weight: 0,
             begun_us: None,
@@ -105,8 +115,14 @@ impl Connection {
     }
 
     pub fn bytes(&self) -> usize {
-        let held = self.job_bytes + self.session.transaction.bytes() + self.stream.bytes();
-        self.input.capacity() + self.output.capacity() + self.pipeline.bytes() + held
+        let held = self.held_bytes() + self.session.transaction.bytes() + self.stream.bytes();
+        let queues = self.pipeline.bytes() + self.reads.bytes();
+        self.input.capacity() + self.output.capacity() + queues + held
+    }
+
+    /// Of arguments and replies.
+    fn held_bytes(&self) -> usize {
+        self.job_bytes + self.reads.answer_bytes()
     }
 
     /// None: it has not settled, so its slot can be taken without the driver.
@@ -131,10 +147,10 @@ impl Connection {
     fn has_room(&self) -> bool {
         let memory = &self.session.handle.open.memory;
         // Each open command may bring a value of the usual size.
-        let coming = self.job_bytes + self.weight.div_ceil(READ_WEIGHT) * memory.reply_bytes();
+        let coming = self.held_bytes() + self.weight.div_ceil(READ_WEIGHT) * memory.reply_bytes();
         !self.pipeline.has_barrier()
             && self.weight < self.session.window()
-            && self.job_bytes < PIPELINE_BYTES
+            && self.held_bytes() < PIPELINE_BYTES
             && (coming == 0 || memory.allows_more(Room::Redis, 2 * coming))
             && self.output.contents().len() < self.session.unread_limit()
     }
@@ -159,6 +175,16 @@ impl Connection {
 
     /// Starts the commands that were received. Returns whether it needs another turn.
     pub fn take_commands(&mut self, turn: &mut Turn, socket_has_more: bool) -> bool {
+        let has_more = self.admit_all(turn, socket_has_more);
+        if self.needs_input && !has_more {
+            self.doubted = self.doubted.min(self.pipeline.end());
+        }
+        // Commands that take turns start only now, so that those on one key can share a request.
+        self.run(turn);
+        has_more
+    }
+
+    fn admit_all(&mut self, turn: &mut Turn, socket_has_more: bool) -> bool {
         let read_us = self.stream.received_us().unwrap_or(turn.now.mono_us);
         let received_us = *self.received_us.get_or_insert(read_us);
         for _ in 0..TURN {
@@ -175,18 +201,25 @@ impl Connection {
             if let Some(request) = self.parse(begun_us) {
                 self.admit(turn, request, begun_us);
             }
-            self.run(turn);
+            if self.pipeline.has_ready() {
+                self.run(turn);
+            }
         }
         true
     }
 
     fn parse(&mut self, begun_us: u64) -> Option<Vec<Bytes>> {
         let mut rest = self.input.contents();
+        let is_inline = !rest.starts_with(b"*");
         let parsed = self.parser.parse(&mut rest, self.session.limits());
         let taken = self.input.contents().len() - rest.len();
         self.input.consume(taken);
         match parsed {
             Ok(None) => (self.needs_input, self.begun_us) = (true, Some(begun_us)),
+            Ok(Some(Ok(words))) if is_inline && dispatch::is_foreign(&words) => {
+                self.session.is_closing = true;
+                self.session.note_foreign();
+            }
             Ok(Some(Ok(request))) => return Some(request),
             Ok(Some(Err(excess))) => self.refuse(self.session.too_large(excess)),
             Err(error) => {
@@ -215,10 +248,8 @@ impl Connection {
     }
 
     fn admit(&mut self, turn: &mut Turn, request: Vec<Bytes>, begun_us: u64) {
-        let Some(name) = request.first() else { return };
-        if dispatch::is_http(name) {
-            self.session.is_closing = true;
-            return self.session.note_http();
+        if request.is_empty() {
+            return;
         }
         let session = &mut self.session;
         let mut cx = Context { node: turn.node, now: turn.now, shared: turn.shared, session };
@@ -255,6 +286,9 @@ impl Connection {
                 reply.encode(self.session.protocol, self.output.end());
             }
             let Some(number) = self.pipeline.next_ready() else { return };
+            if number < self.doubted && self.pipeline.place(number).is_some() {
+                self.pipeline.item(number).cancel(Prefix::TryAgain.with(AFTER_DOUBT));
+            }
             let riding = self.gather(number);
             self.advance(turn, number, |job, cx| (0, job.start(cx, riding)));
         }
@@ -264,9 +298,7 @@ impl Connection {
     fn gather(&mut self, first: u64) -> Vec<Unit> {
         let (mut last, mut units) = (first, Vec::new());
         let Some(key) = self.pipeline.item(first).shared_key().cloned() else { return units };
-        while let Some(next) = self.pipeline.successor(last)
-            && self.pipeline.item(next).shared_key() == Some(&key)
-        {
+        while let Some(next) = self.pipeline.successor(last, |it| it.shared_key() == Some(&key)) {
             units.extend(self.pipeline.item(next).take_unit());
             self.pipeline.item(first).riders.push(next);
             last = next;
@@ -300,13 +332,17 @@ impl Connection {
         number: u64,
         step: impl FnOnce(&mut Job, &mut Context) -> (usize, Next),
     ) {
-        let session = &mut self.session;
+        let overlaps = self.pipeline.place(number) == Some(Place::Shared);
+        let (session, moment) = (&mut self.session, turn.shared.versions.now());
         let mut cx = Context { node: turn.node, now: turn.now, shared: turn.shared, session };
         let job = self.pipeline.item(number);
         self.job_bytes -= job.bytes();
         let (next, begun_us) = (step(job, &mut cx), job.begun_us);
         job.advance(&mut cx, next, |part, errand, then| {
             let is_write = matches!(&errand, Errand::Request(it) if !it.operation.is_read());
+            if let (Errand::Request(request), true) = (&errand, overlaps) {
+                self.reads.begin(number, request.clone(), moment);
+            }
             let ticket = Ticket { client: turn.client, number, part: part as u32, is_write, then };
             turn.calls.push_back((ticket, begun_us, errand));
         });
@@ -322,10 +358,10 @@ impl Connection {
     /// Continues a command with the node's reply.
     pub fn answer(&mut self, turn: &mut Turn, ticket: Ticket, reply: TracedReply) {
         let (silence, reply) = (reply.silence(), reply.reply);
-        let held = self.job_bytes + self.output.contents().len();
+        let held = self.held_bytes() + self.output.contents().len();
         let share = self.session.handle.open.memory.share_bytes();
         let (may_have_written, answered) = match reply {
-            Reply::Written { .. } => (true, Ok(Default::default())),
+            Reply::Written { context, .. } => (true, Ok(Answer { values: Vec::new(), context })),
             Reply::Failed(failure) => (failure.outcome() == Outcome::Unknown, Err(failure)),
             Reply::Read(answer) if ticket.is_write => {
                 (Report::unpack(&answer).is_none_or(|it| it.status == Status::Applied), Ok(answer))
@@ -343,12 +379,35 @@ impl Connection {
             }
             Reply::Read(answer) => (false, Ok(answer)),
         };
-        self.advance(turn, ticket.number, |job, cx| {
-            job.may_have_written |= may_have_written;
-            job.silence = job.silence.take().or(silence);
-            (ticket.part as usize, (ticket.then)(cx, answered))
-        });
+        let job = self.pipeline.item(ticket.number);
+        job.may_have_written |= may_have_written;
+        job.silence = job.silence.take().or(silence);
+        if may_have_written && answered.is_err() {
+            // With a backlog, all commands count until the socket is empty.
+            self.doubted = if self.needs_input { self.pipeline.end() } else { u64::MAX };
+        }
+        if self.reads.has(ticket.number) {
+            self.order_read(turn, ticket, answered);
+        } else {
+            self.resume(turn, ticket, answered);
+        }
         self.run(turn);
+    }
+
+    fn resume(&mut self, turn: &mut Turn, ticket: Ticket, answered: Answered) {
+        let Ticket { number, part, then, .. } = ticket;
+        self.advance(turn, number, |_, cx| (part as usize, then(cx, answered)));
+    }
+
+    /// Continues the reads whose answers fit their order, and repeats those that came too early.
+    fn order_read(&mut self, turn: &mut Turn, ticket: Ticket, answered: Answered) {
+        self.reads.answer(ticket.number, ticket, answered, &mut turn.shared.versions);
+        while let Some((ticket, answered)) = self.reads.pop() {
+            self.resume(turn, ticket, answered);
+        }
+        self.reads.repeat(turn.shared.versions.now(), |ticket, request| {
+            turn.calls.push_back((ticket, turn.now.mono_us, Errand::Request(request)));
+        });
     }
 
     /// Sends what the socket takes. Returns whether the connection stays open.

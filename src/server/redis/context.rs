@@ -1,10 +1,13 @@
 //! What a command knows of its node and connection, and the requests that it can make.
 
+use super::error::Error;
 use super::job::{Next, Step};
 use super::session::Session;
 use super::shared::Shared;
+use super::suggestion;
 use bytes::Bytes;
 use quorate_api::{Operation, Request};
+use quorate_config::RedisCounts;
 use quorate_protocol::{Node, Now};
 use quorate_strategies::conflict::Answer;
 
@@ -43,6 +46,13 @@ impl Context<'_> {
         }
     }
 
+    /// For a write that replies with a count. Only a linearizable key has an exact one.
+    pub fn require_count(&self, key: &[u8]) -> Result<(), Error> {
+        let counts = self.session.handle.config.extras.cluster.redis_counts;
+        let is_allowed = counts == RedisCounts::Estimate || self.kind(key) == Kind::Linearizable;
+        if is_allowed { Ok(()) } else { Err(suggestion::no_exact_count(self)) }
+    }
+
     pub fn now_ms(&self) -> u64 {
         self.now.wall_us / 1_000
     }
@@ -55,10 +65,12 @@ impl Context<'_> {
         Request { key, operation, level, context: None, timeout_ms: None, sloppy: None }
     }
 
-    /// The answer has at most one value, and a context that covers all siblings.
+    /// The answer has at most one value, and a context that covers all siblings and deletes.
     pub fn read(&self, key: &Bytes, then: impl Continuation<Answer>) -> Next {
-        let has_siblings = self.kind(key) == Kind::Siblings;
-        let operation = if has_siblings { Operation::GetNewest } else { Operation::Get };
+        let operation = match self.kind(key) {
+            Kind::Siblings | Kind::Linearizable => Operation::GetNewest,
+            Kind::Register | Kind::Counter | Kind::Set => Operation::Get,
+        };
         call(self.request(key.clone(), operation), then)
     }
 

@@ -8,7 +8,7 @@ use super::databases::Database;
 use super::error::{Error, Prefix};
 use super::job::{Job, LANES, Task};
 use super::parser;
-use super::pipeline::Order;
+use super::pipeline::{Order, Place};
 use super::program::{self, Instruction, Unit};
 use super::session::Session;
 use super::suggestion;
@@ -22,10 +22,15 @@ pub type Plan = (Task, SmallVec<[Bytes; 1]>);
 /// Plans a command that depends on the state of its connection, in the order of arrival.
 pub type Planner = fn(&mut Context, &'static Command, Vec<Bytes>) -> Result<Plan, Error>;
 
-/// Whether this begins a line of HTTP/1 or the preface of HTTP/2. Otherwise a web page could run
-/// commands by putting them in the body of a request.
-pub fn is_http(name: &[u8]) -> bool {
-    ["post", "host:", "pri"].iter().any(|it| name.eq_ignore_ascii_case(it.as_bytes()))
+/// Whether the words of an inline command are a line of HTTP, or begin a binary protocol such as
+/// TLS. Otherwise a web page could run commands by putting them into a request.
+pub fn is_foreign(words: &[Bytes]) -> bool {
+    let Some(first) = words.first() else { return false };
+    let is_request_line = matches!(words, [_, target, version]
+        if target.starts_with(b"/") && version.starts_with(b"HTTP/"));
+    is_request_line
+        || first.first().is_some_and(u8::is_ascii_control)
+        || ["post", "host:", "pri"].iter().any(|it| first.eq_ignore_ascii_case(it.as_bytes()))
 }
 
 /// `request` begins with the command's name.
@@ -48,8 +53,15 @@ pub fn job(
     let is_queued = cx.session.transaction.is_open() && command.access != Access::Always;
     let planner = if is_queued { transactions::queue } else { command.plan.unwrap_or(plan) };
     let (task, keys) = planner(cx, command, request)?;
-    let is_alone = command.scope == Scope::Alone;
-    let order = if is_alone { Order::Alone } else { Order::of_keys(keys.iter()) };
+    let order = if command.scope == Scope::Alone {
+        Order::Alone
+    } else if keys.is_empty() || cx.session.batches() {
+        Order::of_keys(keys.iter())
+    } else if command.access == READ && keys.len() == 1 && command.plan.is_none() {
+        Order::InTurn(Place::Shared)
+    } else {
+        Order::InTurn(Place::Exclusive)
+    };
     let lanes = keys.len().clamp(1, LANES);
     let weight = if command.access == READ { lanes * READ_WEIGHT } else { lanes };
     let mut job = Job::new(task, weight, begun_us);

@@ -21,7 +21,7 @@ pub type Handler = fn(&mut Context, &[Bytes]) -> Next;
 /// Continues a command. A closure that captures nothing needs no allocation.
 pub type Then<T> = Box<dyn FnOnce(&mut Context, T) -> Next + Send>;
 
-/// The result of a request. That of a plain write is an empty answer.
+/// The result of a request. That of a plain write has only its version, as the context.
 pub type Answered = Result<Answer, Failure>;
 
 pub enum Step {
@@ -81,9 +81,18 @@ pub fn each_part(
     part: impl FnMut(&mut Context, usize) -> Option<Next> + Send + 'static,
     then: impl FnOnce(&mut Context, Vec<Value>) -> Next + Send + 'static,
 ) -> Next {
+    each_in_lanes(LANES, part, then)
+}
+
+/// The same with at most so many parts at a time.
+pub fn each_in_lanes(
+    lanes: usize,
+    part: impl FnMut(&mut Context, usize) -> Option<Next> + Send + 'static,
+    then: impl FnOnce(&mut Context, Vec<Value>) -> Next + Send + 'static,
+) -> Next {
     let (replies, bytes, running, error) = Default::default();
     let (part, then) = (Box::new(part), Box::new(then));
-    Ok(Step::Each(Box::new(Each { part, then, replies, bytes, running, error })))
+    Ok(Step::Each(Box::new(Each { part, then, lanes, replies, bytes, running, error })))
 }
 
 type Part = Box<dyn FnMut(&mut Context, usize) -> Option<Next> + Send>;
@@ -91,6 +100,7 @@ type Part = Box<dyn FnMut(&mut Context, usize) -> Option<Next> + Send>;
 pub struct Each {
     part: Part,
     then: Then<Vec<Value>>,
+    lanes: usize,
     /// One for each part that has started.
     replies: Vec<Value>,
     bytes: usize,
@@ -100,7 +110,7 @@ pub struct Each {
 
 impl Each {
     fn start_part(&mut self, cx: &mut Context) -> Option<(usize, Next)> {
-        if self.error.is_some() || self.running >= LANES.min(cx.session.window()) {
+        if self.error.is_some() || self.running >= self.lanes.min(cx.session.window()) {
             return None;
         }
         let part = self.replies.len();
@@ -180,6 +190,13 @@ impl Job {
     /// The program of an earlier job has run its unit, or has failed.
     pub fn receive(&mut self, reply: Value) {
         self.task = Some(Task::Done(Ok(reply)));
+    }
+
+    /// Makes it fail when it starts, unless it has its reply already.
+    pub fn cancel(&mut self, why: Error) {
+        if !matches!(self.task, Some(Task::Done(_))) {
+            self.task = Some(Task::Done(Err(why)));
+        }
     }
 
     /// `riding` are the units of its riders.

@@ -15,6 +15,8 @@
 //! # Invariants
 //!
 //! * Replies keep the order of their commands, and commands on one key run one after another.
+//! * Unless `redis_multi` is `batch`, commands take effect in their order. Only `reads` overlap.
+//! * A write whose reply depends on the value needs a linearizable key, or `redis_counts`.
 //! * A command's role is checked for all its keys before it starts, and again for each request.
 //! * An error has the prefix `UNCERTAIN` exactly if its command may have changed something.
 //! * A connection is read only while its pipeline has room and its client reads the replies.
@@ -37,17 +39,20 @@ mod parser;
 mod pipeline;
 mod port;
 mod program;
+mod reads;
 mod reply;
 mod scripts;
 mod service;
 mod session;
 mod shared;
 mod slow_log;
+mod snapshot;
 mod suggestion;
 mod table;
 #[cfg(test)]
 mod tests;
 mod time_limit;
+mod versions;
 mod workers;
 
 pub use connection::{Connection, Ticket};

@@ -13,7 +13,6 @@ use super::scripts::Script;
 use super::table::Command;
 use super::time_limit::{Limit, Patience};
 use bytes::Bytes;
-use quorate_api::Operation;
 use quorate_api::atomic::program::{self, Held, Logic, Updated};
 use quorate_api::atomic::{ATOMICS, Atomic, Report, Status, Update};
 use quorate_api::keyspace::REDIS;
@@ -94,8 +93,9 @@ struct Run {
 struct Runs {
     /// By a worker, with the value that it is for.
     prepared: Option<(Option<Payload>, Arc<Run>)>,
-    /// Those that the coordinator may still choose, each with the number in its report.
-    proposed: Vec<(u64, Arc<Run>)>,
+    /// Those that the coordinator may still choose, each with the number in its report and the
+    /// version that it leaves.
+    proposed: Vec<(u64, Arc<Run>, Bytes)>,
 }
 
 pub struct Program {
@@ -145,8 +145,14 @@ pub fn run(cx: &mut Context, key: Option<Bytes>, units: Vec<Unit>, then: impl Th
             awaited.run_on(cx, answer.values.pop().map(|it| it.payload), then)
         });
     }
-    let request = cx.request(key, Operation::from(Atomic::new(Update::Program(described))));
-    super::context::call(request, move |cx, answer| then(cx, awaited.chosen(&answer)?))
+    let request = cx.request(key.clone(), Atomic::new(Update::Program(described)).into());
+    super::context::call(request, move |cx, answer| {
+        let (run, version) = awaited.chosen(&answer)?;
+        if let Some(value) = run.write.as_ref().filter(|_| !cx.session.batches()) {
+            cx.shared.versions.note(&key, &version, value.is_some());
+        }
+        then(cx, run.replies)
+    })
 }
 
 impl Awaited {
@@ -171,18 +177,18 @@ impl Awaited {
         ))
     }
 
-    /// The replies of the run that has taken effect.
-    fn chosen(&self, answer: &Answer) -> Result<Vec<Value>, Error> {
+    /// The run that has taken effect, and the version that it has left.
+    fn chosen(&self, answer: &Answer) -> Result<(Run, Bytes), Error> {
         let number = Report::unpack(answer).map(|it| it.length);
         let proposed = std::mem::take(&mut *self.0.runs()).proposed;
-        let (_, run) = proposed
+        let (_, run, version) = proposed
             .into_iter()
             .find(|it| Some(it.0) == number)
             .ok_or_else(|| Error::new("malformed report"))?;
         if let [Unit::Watch(watched)] = &self.0.units[..] {
             watched.get_or_init(|| run.version.clone());
         }
-        Ok(Arc::unwrap_or_clone(run).replies)
+        Ok((Arc::unwrap_or_clone(run), version))
     }
 }
 
@@ -317,7 +323,13 @@ impl Logic for Program {
             run.write.clone(),
             if run.write.is_some() { Status::Applied } else { Status::Skipped },
         );
-        proposed.push((number, run));
+        proposed.push((number, run, Bytes::new()));
         Some(Updated::new(write, Report::new(status, None, number)))
+    }
+
+    fn leaves(&self, version: &Bytes) {
+        if let Some(latest) = self.runs().proposed.last_mut() {
+            latest.2 = version.clone();
+        }
     }
 }

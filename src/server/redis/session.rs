@@ -10,6 +10,7 @@ use crate::connection::Activity;
 use crate::handle::NodeHandle;
 use bytes::Bytes;
 use quorate_api::{Failure, Level, Request};
+use quorate_config::RedisMulti;
 use quorate_security::Stream;
 use std::sync::Arc;
 use tokio::sync::oneshot;
@@ -130,8 +131,13 @@ impl Session {
         self.remote.address().map(|it| it.to_string()).unwrap_or_default()
     }
 
-    pub fn note_http(&self) {
-        self.remote.deny(Denied::Forbidden("an HTTP request on the Redis port".into()));
+    pub fn note_foreign(&self) {
+        self.remote.deny(Denied::Forbidden("HTTP or another protocol on the Redis port".into()));
+    }
+
+    /// Whether commands are atomic and ordered only for each key.
+    pub fn batches(&self) -> bool {
+        self.handle.config.extras.cluster.redis_multi == RedisMulti::Batch
     }
 
     pub fn window(&self) -> usize {

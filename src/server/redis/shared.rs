@@ -4,6 +4,7 @@ use super::census::Census;
 use super::error::PREFIXES;
 use super::scripts::Cache;
 use super::slow_log::SlowLog;
+use super::versions::Versions;
 
 #[derive(Default)]
 pub struct Shared {
@@ -11,6 +12,7 @@ pub struct Shared {
     pub(super) scripts: Cache,
     pub(super) slow_log: SlowLog,
     pub(super) census: Census,
+    pub(super) versions: Versions,
 }
 
 #[derive(Clone, Debug, Default)]

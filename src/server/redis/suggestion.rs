@@ -28,6 +28,14 @@ pub fn not_linearizable(cx: &Context) -> Error {
     ))
 }
 
+pub fn no_exact_count(cx: &Context) -> Error {
+    Error::new(format!(
+        "{}. To run it on those, start the nodes with `--redis-counts estimate`; two clients can \
+         then get the same count",
+        not_linearizable(cx).message
+    ))
+}
+
 /// The handler of a command that only linearizable keys have.
 pub fn refuse(cx: &mut Context, _: &[Bytes]) -> Next {
     Err(not_linearizable(cx))

@@ -43,7 +43,7 @@ pub enum Scope {
     Pairs,
     /// As many keys as the second argument says.
     Declared,
-    /// All keys, or settings that other commands depend on.
+    /// All keys, the time, or settings that other commands depend on.
     Alone,
 }
 
@@ -166,7 +166,7 @@ pub static COMMANDS: &[Command] = &[
     row("flushall", -1, Alone, Admin, scan::flushall),
     row("ping", -1, Nothing, User, connection::ping).or(|_, it| connection::pong(it)),
     row("echo", 2, Nothing, User, connection::echo).or(|_, it| connection::pong(it)),
-    row("time", 1, Nothing, User, server::time).or(|cell, _| Ok(server::clock(cell.now_us()))),
+    row("time", 1, Alone, User, server::time).or(|cell, _| Ok(server::clock(cell.now_us()))),
     row("hello", -1, Alone, Login, connection::hello),
     row("auth", -2, Alone, Login, connection::auth),
     row("select", 2, Nothing, User, connection::select),

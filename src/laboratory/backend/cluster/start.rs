@@ -54,8 +54,13 @@ impl Cluster {
         self
     }
 
+    /// The load sends independent requests over shared connections, and uses no count.
     pub(crate) fn with_redis_ports(mut self, are_open: bool) -> Cluster {
         self.redis_ports = are_open.then(Default::default);
+        if are_open {
+            self.extras.cluster.redis_multi = quorate_config::RedisMulti::Batch;
+            self.extras.cluster.redis_counts = quorate_config::RedisCounts::Estimate;
+        }
         self
     }
 

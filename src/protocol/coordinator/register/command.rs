@@ -22,10 +22,12 @@ use quorate_api::atomic::program::Program;
 use quorate_api::atomic::{Atomic, Update};
 use quorate_api::room::change_bytes;
 use quorate_api::{Failure, Reply};
-use quorate_strategies::conflict::{Change, Payload};
+use quorate_strategies::conflict::{Answer, Change, Payload};
 
 pub enum Action {
     Get,
+    /// A get whose context is also the version of a delete.
+    GetVersioned,
     /// A get that leaves an expired value alone.
     Repair,
     Change(Change),
@@ -57,11 +59,11 @@ impl Command {
     }
 
     pub fn is_write(&self) -> bool {
-        !matches!(self.action, Action::Get | Action::Repair)
+        !matches!(self.action, Action::Get | Action::GetVersioned | Action::Repair)
     }
 
     pub fn is_get(&self) -> bool {
-        matches!(self.action, Action::Get)
+        matches!(self.action, Action::Get | Action::GetVersioned)
     }
 
     pub fn is_delete(&self) -> bool {
@@ -96,7 +98,7 @@ impl Command {
     /// The size of what it brings.
     pub fn bytes(&self) -> usize {
         match &self.action {
-            Action::Get | Action::Repair | Action::Sum(_) => 0,
+            Action::Get | Action::GetVersioned | Action::Repair | Action::Sum(_) => 0,
             Action::Change(change) => change_bytes(change, None),
             Action::Atomic(atomic) => atomic.bytes(),
             Action::Restore { value, .. } => value.as_ref().map_or(0, |it| it.value.len()),
@@ -158,10 +160,15 @@ impl Command {
         }
         match &self.action {
             Action::Get | Action::Repair => return Ok(Some(Reply::Read(register.answer()))),
+            Action::GetVersioned => {
+                let context = register.version.clone();
+                return Ok(Some(Reply::Read(Answer { context, ..register.answer() })));
+            }
             Action::Atomic(atomic) => {
                 let updated = atomic::apply_atomic(atomic, &register.held(ctx));
                 return Ok(updated.map(|it| {
                     it.write.into_iter().for_each(|value| register.write(ctx, value));
+                    self.program().inspect(|it| it.logic.leaves(&register.version));
                     Reply::Read(it.report.pack())
                 }));
             }

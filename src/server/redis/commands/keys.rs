@@ -6,31 +6,60 @@ use crate::redis::cell::{Cell, Replied};
 use crate::redis::collection::Type;
 use crate::redis::context::{Context, Kind, call};
 use crate::redis::error::Error;
-use crate::redis::job::{Next, each, reply};
+use crate::redis::job::{Next, each, each_in_lanes, reply};
 use crate::redis::reply::Value;
-use crate::redis::{program, suggestion};
+use crate::redis::{program, snapshot, suggestion};
 use bytes::Bytes;
+use indexmap::IndexSet;
 use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Condition, Update};
 use quorate_strategies::conflict::Answer;
+
+const SHARED_DELETE: &str = "all keys are deleted, but some of them expired or were deleted by \
+    another client meanwhile, and nothing is atomic across keys. Send a DEL for each, or start the \
+    nodes with `--redis-multi batch`, which counts each key for one client";
 
 /// How many parts of a command have replied 1.
 pub fn count(replies: &[Value]) -> usize {
     replies.iter().filter(|it| matches!(it, Value::Integer(1))).count()
 }
 
-pub fn exists(_: &mut Context, keys: &[Bytes]) -> Next {
-    fn one(cx: &mut Context, key: &[Bytes]) -> Next {
-        cx.read(&key[0], |_, answer| reply(!answer.values.is_empty()))
-    }
-    each(keys.to_vec(), 1, one, |_, found| reply(count(&found)))
+pub fn exists(cx: &mut Context, keys: &[Bytes]) -> Next {
+    let is_there = |_: &Context, _: &[u8], answer: Answer| Value::from(!answer.values.is_empty());
+    snapshot::read(cx, keys, is_there, |found| count(&found).into())
 }
 
-pub fn del(_: &mut Context, keys: &[Bytes]) -> Next {
-    let mut keys = keys.to_vec();
-    keys.sort_unstable();
-    keys.dedup();
+pub fn del(cx: &mut Context, keys: &[Bytes]) -> Next {
+    keys.iter().try_for_each(|key| cx.require_count(key))?;
+    let keys = Vec::from_iter(IndexSet::<_>::from_iter(keys.iter().cloned()));
+    if keys.len() > 1 && !cx.session.batches() {
+        let is_exact = keys.iter().all(|key| cx.kind(key) == Kind::Linearizable);
+        return if is_exact { delete_present(keys) } else { delete_in_order(keys, |it| reply(it)) };
+    }
     each(keys, 1, delete_one, |_, deleted| reply(count(&deleted)))
+}
+
+/// In Redis, clients that delete the same keys never share them, so a share is no reply.
+fn delete_present(keys: Vec<Bytes>) -> Next {
+    fn if_present(cx: &mut Context, key: &[Bytes]) -> Next {
+        let own = key[0].clone();
+        cx.read(&key[0], |_, answer| reply(answer.values.first().map(|_| own)))
+    }
+    each(keys, 1, if_present, |_, found| {
+        let key = |it| if let Value::Bulk(key) = it { Some(key) } else { None };
+        let present = Vec::from_iter(found.into_iter().filter_map(key));
+        let all = present.len();
+        delete_in_order(present, move |deleted| match deleted {
+            _ if deleted == 0 || deleted == all => reply(deleted),
+            _ => Err(Error::new(SHARED_DELETE)),
+        })
+    })
+}
+
+/// Continues with the count.
+fn delete_in_order(keys: Vec<Bytes>, then: impl FnOnce(usize) -> Next + Send + 'static) -> Next {
+    let part = move |cx: &mut Context, at| Some(delete_one(cx, keys.get(at..=at)?));
+    each_in_lanes(1, part, |_, deleted| then(count(&deleted)))
 }
 
 fn delete_one(cx: &mut Context, arguments: &[Bytes]) -> Next {
@@ -55,7 +84,7 @@ pub fn delifeq(cell: &mut Cell, arguments: &[Bytes]) -> Replied {
 }
 
 pub fn delex(cx: &mut Context, arguments: &[Bytes]) -> Next {
-    if arguments.len() == 1 { delete_one(cx, arguments) } else { suggestion::refuse(cx, arguments) }
+    if arguments.len() == 1 { del(cx, arguments) } else { suggestion::refuse(cx, arguments) }
 }
 
 pub fn delex_cell(cell: &mut Cell, arguments: &[Bytes]) -> Replied {

@@ -13,7 +13,7 @@ use quorate_api::atomic::{Atomic, Report, Status, Update};
 
 pub fn add(cx: &Context, key: &Bytes, by: i64) -> Next {
     match cx.kind(key) {
-        Kind::Counter => add_to_counter(cx, key.clone(), by),
+        Kind::Counter => cx.require_count(key).and_then(|()| add_to_counter(cx, key.clone(), by)),
         Kind::Set => Err(Error::wrong_type()),
         _ => Err(suggestion::not_linearizable(cx)),
     }

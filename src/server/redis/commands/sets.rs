@@ -24,6 +24,7 @@ fn operands(cx: &Context, arguments: &[Bytes]) -> Result<(Bytes, BTreeSet<String
     if cx.kind(&key) != Kind::Set {
         return Err(suggestion::not_linearizable(cx));
     }
+    cx.require_count(&key)?;
     let members: Result<_, _> =
         arguments[1..].iter().map(|it| String::from_utf8(it.to_vec())).collect();
     Ok((key, members.map_err(|_| Error::new("a member is binary; allowed: UTF-8 text"))?))

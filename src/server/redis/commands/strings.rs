@@ -1,6 +1,7 @@
 //! Reading and writing string values.
 
 use super::expiry::{ExpiryOption, Unit};
+use super::keys::type_name;
 use super::whether_applied;
 use crate::redis::arguments::{integer, keyword};
 use crate::redis::cell::{Cell, Replied};
@@ -9,11 +10,15 @@ use crate::redis::context::{Context, Kind};
 use crate::redis::error::{Error, Prefix};
 use crate::redis::job::{Next, each, reply};
 use crate::redis::reply::{OK, Value};
-use crate::redis::{program, suggestion};
+use crate::redis::{program, snapshot, suggestion};
 use bytes::Bytes;
 use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Status, Update};
+use quorate_strategies::conflict::Answer;
 use std::collections::HashMap;
+
+const SEVERAL_KEYS: &str = "MSET writes several keys, and nothing is atomic across keys. Send a \
+    SET for each, or start the nodes with `--redis-multi batch`, which writes them in any order";
 
 fn read(
     cx: &Context,
@@ -36,18 +41,12 @@ pub fn get_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
     cell.string().map(Value::from)
 }
 
-pub fn mget(_: &mut Context, keys: &[Bytes]) -> Next {
-    fn one(cx: &mut Context, key: &[Bytes]) -> Next {
-        match cx.kind(&key[0]) {
-            Kind::Set => reply(Value::Null),
-            Kind::Linearizable => cx.read(&key[0], |_, mut answer| {
-                let string = answer.values.pop().filter(|it| Type::of(&it.payload) == Type::String);
-                reply(string.map(|it| it.payload.value))
-            }),
-            _ => get(cx, key),
-        }
+pub fn mget(cx: &mut Context, keys: &[Bytes]) -> Next {
+    fn string(cx: &Context, key: &[u8], mut answer: Answer) -> Value {
+        let is_string = type_name(cx, key, &answer) == Type::String.name();
+        answer.values.pop().filter(|_| is_string).map(|it| it.payload.value).into()
     }
-    each(keys.to_vec(), 1, one, |_, values| reply(Value::Array(values)))
+    snapshot::read(cx, keys, string, Value::Array)
 }
 
 pub fn mget_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
@@ -153,7 +152,14 @@ fn put(cx: &Context, key: &Bytes, value: &Bytes, expiry: Expiry) -> Next {
         _ => Operation::Put { value: value.clone(), content_type: Bytes::new(), flags: 0, ttl_ms },
     };
     let own = key.clone();
-    let write = move |cx: &Context, seen| cx.write(own, operation, seen, |_, _| reply(OK));
+    let write = move |cx: &Context, seen| {
+        cx.write(own.clone(), operation, seen, move |cx, written| {
+            if !cx.session.batches() {
+                cx.shared.versions.note(&own, &written.context, ttl_ms != Some(0));
+            }
+            reply(OK)
+        })
+    };
     match kind {
         Kind::Siblings => cx.read(key, |cx, answer| write(cx, answer.context)),
         _ => write(cx, Bytes::new()),
@@ -176,6 +182,9 @@ pub fn mset(cx: &mut Context, arguments: &[Bytes]) -> Next {
     for pair @ [key, value] in pairs {
         check(cx, key, value)?;
         last.insert(&key[..], pair);
+    }
+    if last.len() > 1 && !cx.session.batches() {
+        return Err(Error::new(SEVERAL_KEYS));
     }
     fn one(cx: &mut Context, pair: &[Bytes]) -> Next {
         match cx.kind(&pair[0]) {

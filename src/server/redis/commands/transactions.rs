@@ -14,7 +14,6 @@ use crate::redis::suggestion;
 use crate::redis::table::{Command, Scope};
 use bytes::Bytes;
 use indexmap::IndexMap;
-use quorate_config::RedisMulti;
 
 const SEVERAL_KEYS: &str = "the block uses several keys, and nothing is atomic across keys. Use a \
     plain pipeline (redis-py: pipeline(transaction=False)), or start the nodes with `--redis-multi \
@@ -134,7 +133,7 @@ pub fn queue(
     if parts.iter().flat_map(|it| &it.0).any(|key| cx.kind(key) != Kind::Linearizable) {
         return Err(suggestion::not_linearizable(cx));
     }
-    let batches = cx.session.handle.config.extras.cluster.redis_multi == RedisMulti::Batch;
+    let batches = cx.session.batches();
     let most_bytes = cx.session.limits().request_bytes;
     if let Some(Ok(block)) = &mut cx.session.transaction.block {
         block.add(parts);
