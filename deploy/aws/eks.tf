@@ -39,11 +39,12 @@ resource "aws_launch_template" "this" {
   name_prefix   = "${var.name}-${each.key}-"
   instance_type = each.value
 
-  # The hop limit is that of the template which EKS would create.
+  # With one hop, only the machine's own network gets the credentials of its role. The CNI and the
+  # Pod Identity agent run there. The EBS driver has its own role, and asks Kubernetes for metadata.
   metadata_options {
     http_endpoint               = "enabled"
     http_tokens                 = "required"
-    http_put_response_hop_limit = 2
+    http_put_response_hop_limit = 1
   }
 }
 

@@ -47,6 +47,18 @@ run "private_in_three_zones_by_default" {
   }
 }
 
+run "pods_cannot_use_the_role_of_their_machine" {
+  command = plan
+
+  assert {
+    condition = alltrue([
+      for template in aws_launch_template.this :
+      template.metadata_options[0].http_tokens == "required" && template.metadata_options[0].http_put_response_hop_limit == 1
+    ])
+    error_message = "Instance metadata must need a token that does not travel beyond the machine."
+  }
+}
+
 run "public_only_for_the_listed_clients" {
   command = plan
 
