@@ -6,7 +6,7 @@ Use this only inside `isolated` of deploy/check.sh, which discards the mounts an
 import subprocess
 from pathlib import Path
 
-from common import DEPLOY, HANG_LIMIT_S, QUORATE, SCRATCH, USER, run
+from common import DEPLOY, HANG_LIMIT_S, QUORATE, SCRATCH, USER, Object, run
 
 IMAGE = SCRATCH / "image"
 
@@ -26,11 +26,13 @@ def create_network() -> None:
 class Host:
     """The host `number`, from 1, of `names`. These names resolve only on the hosts."""
 
-    def __init__(self, number: int, names: list[str], command: list[str], env: dict[str, str]):
+    def __init__(
+        self, number: int, names: list[str], entry: list[str], command: list[str], env: Object
+    ):
         self.name, self.address = f"host{number}", address(number)
         self.namespace = f"ns{number}"
         self.root, self.log = SCRATCH / self.namespace, SCRATCH / f"{self.name}.log"
-        self.command, self.env = command, env
+        self.entry, self.command, self.env, self.user = entry, command, env, USER
         run("cp", "-al", IMAGE, self.root)
         lines = [f"{address(other)} {name}\n" for other, name in enumerate(names, 1)]
         (self.root / "etc/hosts").write_text("".join(lines))
@@ -49,12 +51,21 @@ class Host:
         point.touch()
         run("mount", "-o", "bind,ro" if read_only else "bind", source, point)
 
-    def start(self) -> None:
+    def use_debian(self, capabilities: list[str]) -> None:
+        """This machine's programs stand in for the image. They run as root, with only these."""
+        for folder in ["/usr", "/bin", "/lib", "/lib64"]:
+            if Path(folder).exists():
+                self.mount(Path(folder), folder, read_only=True)
+        kept = "".join(f",+{it.lower()}" for it in capabilities)
+        self.entry, self.user = ["setpriv", f"--bounding-set=-all{kept}", "--inh-caps=-all"], 0
+
+    def start(self, *command: str) -> None:
         enter = ["ip", "netns", "exec", self.namespace]
-        enter += ["chroot", f"--userspec={USER}:{USER}", str(self.root)]
+        enter += ["chroot", f"--userspec={self.user}:{self.user}", str(self.root), *self.entry]
+        enter += command or self.command
         env = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"} | self.env
         with self.log.open("a") as log:
-            self.process = subprocess.Popen(enter + self.command, env=env, stdout=log, stderr=log)
+            self.process = subprocess.Popen(enter, env=env, stdout=log, stderr=log)
 
     def wait(self) -> None:
         assert self.process.wait(HANG_LIMIT_S) == 0, self.log.read_text()
