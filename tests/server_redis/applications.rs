@@ -12,6 +12,8 @@ fn a_whole_pipeline_is_applied_although_its_client_reads_no_reply() {
         let mut observer = Client::new(ports[0]);
         for number in 0..8 {
             let mut client = Client::new(ports[0]);
+            // A socket that is closed before the node has seen it has no account.
+            client.expect("PING => +PONG");
             let sets = (0..500).map(|it| format!("SET k{number}:{it} 1\r\n"));
             // The last command is cut short.
             client.send(&format!("{}INCR ends\r\n*2\r\n$3\r\nDEL", String::from_iter(sets)));
