@@ -9,12 +9,11 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import islice
 from pathlib import Path
 
+from common import HANG_LIMIT_S, QUORATE, background, fetch, run
 from playwright.sync_api import Page, expect, sync_playwright
 
-from common import HANG_LIMIT_S, QUORATE, background, fetch, run
-
 sys.path.append(str(Path(__file__).resolve().parents[2] / "tests" / "upgrade"))
-from nodes import free_addresses  # noqa: E402
+from nodes import free_addresses  # type: ignore[import-not-found]  # noqa: E402
 
 GRPC, HTTP, REDIS = islice(free_addresses(), 3)
 PORT = HTTP.split(":")[1]
@@ -66,7 +65,9 @@ def under_other_names(page: Page) -> None:
 
 def as_a_stored_page(page: Page) -> None:
     put("page", f"<p>shown</p><script>{SCRIPT}</script>", "text/html")
-    svg = f'<svg xmlns="http://www.w3.org/2000/svg"><script>{SCRIPT}</script><text>shown</text></svg>'
+    svg = (
+        f'<svg xmlns="http://www.w3.org/2000/svg"><script>{SCRIPT}</script><text>shown</text></svg>'
+    )
     put("image", svg, "image/svg+xml")
     for key in ["page", "image"]:
         page.goto(f"http://{HTTP}/v1/kv/{key}")
