@@ -124,7 +124,7 @@ check_allocation() {
   await grep 'trial 2/6' job.log
   scancel "$job"
   await slurm_is_idle
-  "$QUORATE" experiment --resume allocation/smoke/* --hosts node1,node2,node3 2>&1 | tee resume.log
+  "$QUORATE" experiment --resume allocation/smoke/* --trust --hosts node1,node2,node3 2>&1 | tee resume.log
   grep -q 'already measured: [1-5]' resume.log
   [ -e allocation/smoke/*/trials/006 ]
 }

@@ -1,10 +1,9 @@
 //! What the Python package and the generator of the reference use. It is not public API.
 
 use crate::cli::help::slips::advise;
-use crate::cli::{COULD_NOT_RUN, Cli, OutputClosed, python, sentence};
+use crate::cli::{COULD_NOT_RUN, Cli, OutputClosed, python, say, sentence};
 use clap::Parser;
 use quorate_strategies::Registry;
-use std::io::Write;
 use std::process::ExitCode;
 
 /// The tables behind `--help`.
@@ -27,8 +26,7 @@ pub fn main(registry: Option<Registry>) -> ExitCode {
         // `quorate list | head` ends early and means no harm.
         Err(error) if error.is::<OutputClosed>() => ExitCode::SUCCESS,
         Err(error) => {
-            // Where standard error is closed, too, the exit code is all that can be said.
-            let _ = writeln!(std::io::stderr(), "quorate: {}", sentence(&error));
+            say(format!("quorate: {}", sentence(&error)));
             ExitCode::from(COULD_NOT_RUN)
         }
     }

@@ -154,7 +154,11 @@ fn result_files_have_an_interval_a_second_and_no_formulas_and_can_be_replayed() 
     });
     assert_eq!(Vec::from_iter(deletes), [(0, 1, false), (1, 1, false), (2, 1, true)]);
     let elsewhere = tempfile::tempdir().unwrap();
-    let again = Command::new(PROGRAM).arg("replay").arg(&run).current_dir(&elsewhere).output();
+    let again = Command::new(PROGRAM)
+        .args(["replay", "--trust"])
+        .arg(&run)
+        .current_dir(&elsewhere)
+        .output();
     assert!(again.as_ref().unwrap().status.success(), "{again:?}");
 
     // The intervals add up to the totals.
@@ -200,8 +204,12 @@ fn a_moved_run_replays_unless_its_trace_has_changed() {
     fs::rename(old, &new).unwrap();
     let run = run_in(&new, "x");
     let replays = |code: i32, said: &str| {
-        let output =
-            Command::new(PROGRAM).arg("replay").arg(&run).current_dir(&folder).output().unwrap();
+        let output = Command::new(PROGRAM)
+            .args(["replay", "--trust"])
+            .arg(&run)
+            .current_dir(&folder)
+            .output()
+            .unwrap();
         assert!(output.status.code() == Some(code) && stderr(&output).contains(said), "{output:?}");
     };
     replays(0, "6 requests");

@@ -57,6 +57,7 @@ mod server_http;
 mod server_lifecycle;
 mod server_redis;
 mod serving;
+mod shared_results;
 mod sim_determinism;
 mod sim_page;
 mod single_address;

@@ -130,7 +130,7 @@ class Experiment(Step):
     def run(self, build: Build, folder: Path) -> None:
         latest = self.latest(build)
         is_cut = latest is not None and read_json(latest / "run.json")["interrupted"]
-        arguments = ["--resume", str(latest)] if is_cut else self.arguments(folder)
+        arguments = ["--resume", str(latest), "--trust"] if is_cut else self.arguments(folder)
         call([build.binary, "experiment", *arguments], folder, (0, UNDECIDED))
         if skipped := read_json(self.result(build) / "run.json").get("skipped"):
             raise Failed(f"stores were skipped: {skipped}")

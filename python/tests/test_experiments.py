@@ -163,6 +163,35 @@ def test_a_damaged_run_is_reported_by_its_own_path():
         len(experiments.load("damaged").trials)
 
 
+def test_names_come_back_as_they_were_and_do_not_steer_a_terminal():
+    names = ["=1+1", "'=1+1", "a;'@b", "'\t-x", "two\nlines", "\x1b[2Jgone"]
+    choices = [{name: {"nodes": 3 + at}} for at, name in enumerate(names)]
+    run = experiments.run({**SMALL, "question": names[-1], "matrix": {"cluster": choices}})
+    assert sorted(run.trials.cluster) == sorted(names)
+    assert "\x1b" not in run.question + run.summary + str(run.verdict)
+
+
+def test_a_result_needs_trust_and_its_links_lead_nowhere(run, folder):
+    copy = shutil.copytree(run.path, folder / "copy")
+    (folder / "secret").write_text("private")
+    for name in ["summary.txt", "plots/answer.svg"]:
+        (copy / name).unlink()
+        (copy / name).symlink_to(folder / "secret")
+    loaded = experiments.load(copy)
+    with pytest.raises(errors.MissingResult, match="leads out of the result"):
+        len(loaded.summary)
+    assert "svg" not in loaded.figures["answer"].files and "private" not in loaded._repr_html_()
+    (copy / "SHA256SUMS").unlink()
+    with (copy / "spec.yaml").open("a") as spec:
+        spec.write("target: {exec: {command: touch ran}}\n")
+    for consent in [{}, {"run_python": True}]:
+        with pytest.raises(errors.CommandError, match="(?s)touch ran.*pass `--trust`"):
+            experiments.resume(copy, add_repeats=1, **consent)
+    # Now the experiment is read, and found to be invalid.
+    with pytest.raises(errors.CommandError, match="simulation"):
+        experiments.resume(copy, add_repeats=1, trust=True)
+
+
 def test_excerpts_show_what_they_have():
     assert SHOWCASE and all(experiments.load(it)._repr_html_() for it in SHOWCASE)
     with pytest.raises(errors.MissingResult, match="no tidy/nodes.csv, and no trials/"):

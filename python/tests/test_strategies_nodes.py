@@ -136,7 +136,7 @@ def test_the_report_warns_if_the_interpreter_could_decide(tmp_path):
     said = flat(quorate(tmp_path, "experiment", file, "--verbose", code=3).stdout)
     assert "slow spent" in said and "That could decide the comparison" in said
     assert "random spent" not in said
-    other = ["report", the_run(tmp_path), "--answer", "{lowest: failed}", "--run-python"]
+    other = ["report", the_run(tmp_path), "--answer", "{lowest: failed}", "--trust"]
     assert "could decide" not in flat(quorate(tmp_path, *other, code=3).stdout)
 
 

@@ -41,28 +41,36 @@ def test_nothing_in_a_result_runs_unasked(run):
         ["experiment", "spec.yaml", "--dry-run"],
         ["report", ".", "--answer", "{lowest: detection_time_s}"],
     ]:
-        assert "pass `--run-python`" in quorate(run, *arguments, code=2).stderr
+        assert "pass `--trust`" in quorate(run, *arguments, code=2).stderr
     quorate(run, "report", ".")
     quorate(run, "plot", ".", "--x", "detection", "--y", "strategy_beats", "--out", "../a.svg")
     (run / "run.json").unlink()
-    assert "pass `--run-python`" in quorate(run, "experiment", "--resume", ".", code=2).stderr
+    assert "pass `--trust`" in quorate(run, "experiment", "--resume", ".", code=2).stderr
     assert not (run / "mark").exists()
 
 
 def test_it_is_replayed_and_resumed_on_request(run):
     assert "Reproduced: each of 2" in quorate(run.parent, "replay", run, "--run-python").stdout
     assert (run.parent / "mark").exists()
-    quorate(run.parent, "experiment", "--resume", run, "--add-repeats", 1, "--run-python")
+    quorate(run.parent, "experiment", "--resume", run, "--add-repeats", 1, "--trust")
     assert len(trials(run)) == 4
 
 
-def test_the_advice_to_add_repeats_can_be_followed(tmp_path):
+def test_the_flag_for_python_allows_nothing_else(run):
+    with (run / "spec.yaml").open("a") as spec:
+        spec.write("target: {exec: {command: touch ran}}\n")
+    said = quorate(run, "experiment", "spec.yaml", "--run-python", code=2).stderr
+    assert "python/mine.py" in said and "touch ran" in said and "pass `--trust`" in said
+    assert not (run / "mark").exists() and not (run / "ran").exists()
+
+
+def test_the_advice_to_add_repeats_gives_no_consent(tmp_path):
     detector(tmp_path)
     matrix = {"strategies.detection": ["timeout", "heartbeat"]}
     answer = {"lowest": "detection_time_s"}
     file = experiment(tmp_path, SMALL, python="mine.py", matrix=matrix, answer=answer)
     said = flat(quorate(tmp_path, "experiment", file, code=3).stdout)
-    assert re.search(r"--resume \S*results/\S+ --run-python --add-repeats", said)
+    assert re.search(r"--resume \S*results/\S+ --add-repeats", said)
 
 
 def test_another_version_of_the_file_is_noticed(run):

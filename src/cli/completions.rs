@@ -1,6 +1,6 @@
 //! `quorate completions`: a script that completes commands and options in a shell.
 
-use super::{Cli, print};
+use super::{Cli, print_bytes};
 use clap::CommandFactory;
 use std::process::ExitCode;
 
@@ -14,6 +14,6 @@ pub struct Args {
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let mut script = Vec::new();
     clap_complete::generate(args.shell, &mut Cli::command(), "quorate", &mut script);
-    print(script)?;
+    print_bytes(script)?;
     Ok(ExitCode::SUCCESS)
 }

@@ -1,6 +1,7 @@
 //! `quorate experiment`: runs the experiment that a YAML file describes.
 
-use super::{FAILED, print, say};
+use super::consent::{Consent, Use, is_saved};
+use super::{FAILED, print, python, say};
 use anyhow::ensure;
 use quorate_laboratory::error::Error;
 use quorate_laboratory::internal::{self, Experiment, Plan, plan_experiment, read_experiment};
@@ -76,7 +77,7 @@ pub struct Args {
     #[arg(long, value_name = "FILE")]
     python: Vec<PathBuf>,
     #[command(flatten)]
-    consent: super::python::Consent,
+    consent: Consent,
     #[command(flatten)]
     machines: super::agent::Machines,
 }
@@ -86,17 +87,19 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     // A run's folder holds the experiment with every setting of the command line.
     let of_run = args.resume.as_ref().map(|dir| dir.join("spec.yaml"));
     let Some(file) = of_run.or(args.file).filter(|_| !args.schema) else {
-        super::python::load_paths(&args.python)?;
+        python::load_paths(&args.python)?;
         super::print_json(quorate_schema::of::<Experiment>().as_value())?;
         return Ok(ExitCode::SUCCESS);
     };
     let source = super::shipped::source(&file)?;
     let mut settings = args.settings;
-    let is_saved = args.resume.is_some() || source.folder().join("run.json").exists();
-    let consent = is_saved.then_some(&args.consent);
-    super::python::load_named((&source, &settings), &args.python, consent)?;
     settings.extend(args.seed.map(|seed| format!("seed={seed}")));
     settings.extend(args.machines.settings());
+    let (asked, given) = ((&source, &settings[..]), &args.python);
+    match args.resume.is_some() || is_saved(&source) {
+        true => args.consent.admit(asked, given, Use::Run)?,
+        false => python::load_named(&source, &python::named(asked, given), given)?,
+    }
     if let Some((dir, count)) = args.resume.as_ref().zip(args.add_repeats) {
         settings.push(with_more_repeats(dir, count as u32)?);
     }

@@ -1,7 +1,7 @@
 //! `quorate get`: the value's bytes on standard output, its version on standard error.
 
 use super::access::{KeyArgs, failed};
-use super::{FAILED, print, print_json, say};
+use super::{FAILED, print_bytes, print_json, say};
 use quorate_api::token;
 use quorate_strategies::conflict::{Answer, Shown};
 use serde_json::{Value, json};
@@ -49,12 +49,12 @@ fn as_text(answer: &Answer) -> anyhow::Result<()> {
             if std::io::stdout().is_terminal() && !bytes.ends_with(b"\n") {
                 bytes.push(b'\n');
             }
-            print(bytes)?;
+            print_bytes(bytes)?;
             say(format!("version: {}", token::encode(&only.version.0)));
         }
         siblings => {
             for (index, sibling) in siblings.iter().enumerate() {
-                print(listed(index + 1, siblings.len(), sibling))?;
+                print_bytes(listed(index + 1, siblings.len(), sibling))?;
             }
             say(format!(
                 "{} siblings of concurrent writes: reconcile them and put that with --context",

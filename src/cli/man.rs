@@ -1,6 +1,6 @@
 //! `quorate man`: the manual as a page for man(1).
 
-use super::{Cli, print};
+use super::{Cli, print_bytes};
 use anyhow::bail;
 use clap::CommandFactory;
 use std::process::ExitCode;
@@ -24,6 +24,6 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     }
     let mut page = Vec::new();
     clap_mangen::Man::new(command).render(&mut page)?;
-    print(page)?;
+    print_bytes(page)?;
     Ok(ExitCode::SUCCESS)
 }

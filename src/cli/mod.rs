@@ -39,6 +39,7 @@ mod compact;
 mod compaction;
 mod compare;
 mod completions;
+mod consent;
 mod credentials;
 mod data;
 mod delete;
@@ -90,6 +91,7 @@ mod ycsb;
 
 use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
+use quorate_report::text::visible;
 use quorate_schema::internal::{FILE_BYTES, read_at_most, read_file};
 use std::io::{ErrorKind, Read, Write};
 use std::path::Path;
@@ -268,11 +270,16 @@ fn read_text(path: &Path) -> anyhow::Result<String> {
 #[error("standard output was closed")]
 pub struct OutputClosed;
 
-/// Writes to standard output.
+/// Writes text to standard output, with control characters escaped.
 ///
 /// # Errors
 /// [`OutputClosed`] if the reader has gone. `main` treats that as success.
-pub fn print(bytes: impl AsRef<[u8]>) -> anyhow::Result<()> {
+pub fn print(text: impl AsRef<str>) -> anyhow::Result<()> {
+    print_bytes(visible(text.as_ref()))
+}
+
+/// Writes data to standard output, as it is.
+fn print_bytes(bytes: impl AsRef<[u8]>) -> anyhow::Result<()> {
     let mut out = std::io::stdout().lock();
     match out.write_all(bytes.as_ref()).and_then(|()| out.flush()) {
         Ok(()) => Ok(()),
@@ -307,10 +314,10 @@ fn print_json(document: &serde_json::Value) -> anyhow::Result<()> {
     print(format!("{document:#}\n"))
 }
 
-/// Writes a message to standard error.
-fn say(line: impl std::fmt::Display) {
+/// Writes a message to standard error, with control characters escaped.
+pub(crate) fn say(line: impl std::fmt::Display) {
     // If standard error is closed, there is nobody to tell.
-    let _ = writeln!(std::io::stderr(), "{line}");
+    let _ = writeln!(std::io::stderr(), "{}", visible(&line.to_string()));
 }
 
 #[cfg(test)]

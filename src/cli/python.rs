@@ -1,10 +1,10 @@
 //! Which Python files a command runs: those after `--python`, and those that its experiment names.
 //!
 //! Arguments can name strategies, so `--python` is taken from the command line before that is
-//! parsed. A file in a result folder may be somebody else's code, and runs only on request.
+//! parsed. The files of a result are loaded through `consent`.
 
 use super::Cli;
-use anyhow::{Context, bail};
+use anyhow::Context;
 use clap::CommandFactory;
 use quorate_laboratory::internal::python::{PythonFile, files, inherited, interpreter, load};
 use quorate_laboratory::internal::{PythonPaths, program};
@@ -21,13 +21,6 @@ pub(super) fn option() -> clap::Arg {
         "Add the strategies in this file to any command; repeatable. Needs the Python package";
     let option = clap::Arg::new(OPTION).long(OPTION).value_name("FILE").help(help);
     option.action(clap::ArgAction::Append)
-}
-
-#[derive(Debug, clap::Args)]
-pub(super) struct Consent {
-    /// Run the Python files that were saved with the result. They can do whatever you can
-    #[arg(long)]
-    run_python: bool,
 }
 
 /// Splits a command line into the files of `--python` and the rest. A subcommand that defines the
@@ -75,27 +68,24 @@ pub(super) fn load_paths(paths: &[PathBuf]) -> anyhow::Result<()> {
     load(all).map_err(anyhow::Error::msg)
 }
 
-/// Loads the files of an experiment. One of `given` takes the place of its file of the same name.
-/// `saved` is None unless the experiment comes from a result.
-pub(super) fn load_named(
-    (source, settings): (&Source, &[String]),
-    given: &[PathBuf],
-    saved: Option<&Consent>,
-) -> anyhow::Result<()> {
+/// The files that an experiment adds. One of `given` takes the place of its file of the same name.
+pub(super) fn named((source, settings): (&Source, &[String]), given: &[PathBuf]) -> Vec<PathBuf> {
     let mut named = PythonPaths::named(source, settings).lacking(source);
     named.retain(|path| !given.iter().any(|it| it.file_name() == path.file_name()));
     // The reader of the experiment refuses what cannot be loaded.
     if interpreter().is_none() || !files().is_empty() {
         named.clear();
     }
-    if !named.is_empty() && saved.is_some_and(|it| !it.run_python) {
-        let paths = Vec::from_iter(named.iter().map(|it| format!("{it:?}"))).join(", ");
-        bail!(
-            "this result names Python code, which can do whatever you can: {paths}. Read it, and \
-             pass `--run-python` to run it"
-        );
-    }
-    let mut all = read(&named).map_err(|why| source.error(OPTION, why.to_string()))?;
+    named
+}
+
+/// Loads the files from [`named`], and those that were given.
+pub(super) fn load_named(
+    source: &Source,
+    named: &[PathBuf],
+    given: &[PathBuf],
+) -> anyhow::Result<()> {
+    let mut all = read(named).map_err(|why| source.error(OPTION, why.to_string()))?;
     all.extend(read(given).context("--python")?);
     load(all).map_err(anyhow::Error::msg)
 }

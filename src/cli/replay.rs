@@ -1,5 +1,6 @@
 //! `quorate replay`: runs an experiment again from its results, and compares with them.
 
+use super::consent::{Consent, Use};
 use super::experiment::{BUILD, NO_VERDICT, perform};
 use super::{FAILED, print, say, text};
 use anyhow::anyhow;
@@ -33,7 +34,7 @@ pub struct Args {
     #[arg(long, value_name = "DIR", default_value = "results")]
     out: PathBuf,
     #[command(flatten)]
-    consent: super::python::Consent,
+    consent: Consent,
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
@@ -47,7 +48,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let cut = "this run was interrupted; finish it with `quorate experiment --resume`";
     anyhow::ensure!(!before.info.interrupted, "{}: {cut}", dir.display());
     let source = Source::read(&dir.join("spec.yaml"))?;
-    super::python::load_named((&source, &[]), &[], Some(&args.consent))?;
+    args.consent.admit((&source, &[]), &[], Use::Run)?;
     let (plan, _) = plan_experiment(&source, read_experiment(&source, &[])?, &[])?;
     let options = Options { out: args.out, keep_data: false, resume: None, build: BUILD };
     let Some((summary, code)) = perform(&plan, &options)? else {

@@ -1,6 +1,6 @@
 //! `quorate report`: shows a finished run again, and redraws its tables and plots.
 
-use super::python::{Consent, load_named};
+use super::consent::{Consent, Use};
 use super::{print, say, text};
 use quorate_laboratory::error::SpecError;
 use quorate_laboratory::internal::{plan_experiment, read_experiment};
@@ -87,7 +87,7 @@ fn ask(
     );
     // What the trials cannot tell is refused as it would have been in the file.
     let source = Source::read(&dir.join("spec.yaml"))?;
-    load_named((&source, &[]), &[], Some(consent))?;
+    consent.admit((&source, &[]), &[], Use::Plan)?;
     let of_option = |field: &str, error| SpecError {
         file: format!("--{}", field.replace('_', "-")),
         line: None,

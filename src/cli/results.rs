@@ -3,7 +3,7 @@
 use super::report::saved_summary;
 use super::{print_result, say, text};
 use quorate_report::listing::{Listed, list};
-use quorate_report::text::wrap;
+use quorate_report::text::{shell_word, wrap};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -38,7 +38,7 @@ fn entry(run: &Listed, width: usize) -> String {
     let answer = match &run.answer {
         Some(answer) => answer.sentence.clone(),
         None if run.dir.join("trials").is_dir() => {
-            format!("no answer yet: quorate report {}", run.dir.display())
+            format!("no answer yet: quorate report {}", shell_word(&run.dir))
         }
         None => match saved_summary(&run.dir) {
             Some(file) => format!("its result is in {}", file.display()),

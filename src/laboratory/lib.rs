@@ -61,6 +61,7 @@ pub mod internal {
     pub use crate::common::{program, python};
     pub use crate::plan::Plan;
     pub use crate::plan::matrix::plan_experiment;
+    pub use crate::plan::reach::{Reach, reach};
     pub use crate::runner::laws::{
         allow_own_processes, check as check_laws, check_here as check_laws_here,
     };

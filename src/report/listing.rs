@@ -53,5 +53,7 @@ fn folders(of: &Path) -> Result<Vec<PathBuf>, ReportError> {
 }
 
 fn read<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    // A pipe or a device might never end.
+    path.is_file().then_some(())?;
     serde_json::from_slice(&fs::read(path).ok()?).ok()
 }

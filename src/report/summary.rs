@@ -12,9 +12,11 @@ use crate::tables::cell_tables::{
 use crate::tables::hosts::Hosts;
 use crate::tables::overview::{Overview, Presentation};
 use crate::tables::{fault_table, ledger, measure_tables, stores, violations};
-use crate::text::wrap;
+use crate::text::{shell_word, visible, wrap};
 use crate::tidy::cells::{self, Group, Names};
-use crate::verdict::{self, ANY_RUN, Answer, Case, Explained, Question, Standings, targets};
+use crate::verdict::{
+    self, ANY_RUN, Answer, Case, Explained, Question, Standings, resume, targets,
+};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -83,7 +85,7 @@ impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let table = self.main_table(WIDTH);
         let answer = self.answer_with(self.answer.next.as_ref(), WIDTH);
-        write!(f, "{answer}\n{table}\n{}", self.text(WIDTH))
+        f.write_str(&visible(&format!("{answer}\n{table}\n{}", self.text(WIDTH))))
     }
 }
 
@@ -112,7 +114,7 @@ impl Summary {
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();
         let Explained { mut answer, headline, warnings, cases, standings } = verdict::explain(&run);
         if run.info.interrupted {
-            answer.next = Some(format!("To continue: `{}`.", run.design.resume(&quoted(dir))));
+            answer.next = Some(format!("To continue: `{}`.", resume(&shell_word(dir))));
         }
         let hosts = Hosts::read(dir, &run.trials);
         let warning = hosts.as_ref().map_or_else(|it| Some(format!("{it}.")), Hosts::warning);
@@ -180,7 +182,7 @@ impl Summary {
 
     /// The advice, with the run's folder filled into its command.
     fn advice(&self) -> Option<String> {
-        let [any, own] = [ANY_RUN, &quoted(&self.dir)].map(|it| self.run.design.resume(it) + " ");
+        let [any, own] = [ANY_RUN, &shell_word(&self.dir)].map(|it| resume(it) + " ");
         Some(self.answer.next.as_ref()?.replace(&any, &own))
     }
 
@@ -490,11 +492,6 @@ impl Summary {
         ];
         lines.into_iter().filter(|(_, text)| !text.is_empty()).collect()
     }
-}
-
-/// A folder as one word of a shell.
-fn quoted(dir: &std::path::Path) -> String {
-    shlex::try_quote(&dir.display().to_string()).unwrap_or_default().into_owned()
 }
 
 /// `read p99 < 10 ms`.

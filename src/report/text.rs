@@ -1,12 +1,37 @@
 //! Text for terminals: wrapped paragraphs, and tables that fit the width.
 
 use std::fmt;
+use std::path::Path;
 use tabled::builder::Builder;
 use tabled::settings::formatting::AlignmentStrategy;
 use tabled::settings::object::{Columns, Rows};
 use tabled::settings::style::HorizontalLine;
 use tabled::settings::{Alignment, Padding, Style, Theme};
 use textwrap::{Options, WordSplitter};
+
+/// Whether a character steers a terminal or the direction of text, or is not allowed in XML.
+pub(crate) fn is_unprintable(letter: char) -> bool {
+    let is_direction = matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    letter.is_control() || is_direction || matches!(letter, '\u{fffe}' | '\u{ffff}')
+}
+
+/// The text with such characters spelled out as in JSON, except for line breaks and tabs. That
+/// changes neither the meaning of a JSON document nor a text that is visible already.
+pub fn visible(text: &str) -> String {
+    let mut shown = String::with_capacity(text.len());
+    for letter in text.chars() {
+        match is_unprintable(letter) && !matches!(letter, '\n' | '\t') {
+            true => shown += &format!("\\u{:04x}", u32::from(letter)),
+            false => shown.push(letter),
+        }
+    }
+    shown
+}
+
+/// A path as one word of a shell.
+pub fn shell_word(path: &Path) -> String {
+    shlex::try_quote(&path.to_string_lossy()).unwrap_or_default().into_owned()
+}
 
 /// Lines of at most `width` characters, each with its line break. The first is indented by
 /// `indent`, the others by `hang` more. A word that is too long gets a line of its own.
@@ -18,7 +43,7 @@ pub fn wrap(text: &str, indent: usize, hang: usize, width: usize) -> String {
         .word_splitter(WordSplitter::NoHyphenation)
         .break_words(false);
     // A number stays on one line with its percent sign.
-    textwrap::fill(&text.replace(" %", "\u{a0}%"), options).replace("\u{a0}%", " %") + "\n"
+    textwrap::fill(&visible(text).replace(" %", "\u{a0}%"), options).replace("\u{a0}%", " %") + "\n"
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -72,7 +97,7 @@ impl TextTable {
     /// Adds a row with one cell for each column.
     pub fn row(&mut self, cells: Vec<String>) {
         debug_assert_eq!(cells.len(), self.columns.len());
-        self.rows.push(cells);
+        self.rows.push(cells.iter().map(|it| visible(it)).collect());
     }
 
     /// Adds a line below the rows so far.
@@ -108,7 +133,9 @@ impl TextTable {
     fn layout(&self, shown: &[usize]) -> tabled::Table {
         let mut builder = Builder::new();
         if !shown.is_empty() {
-            builder.push_record(shown.iter().map(|it| self.columns[*it].heading.trim_start()));
+            builder.push_record(
+                shown.iter().map(|it| visible(self.columns[*it].heading.trim_start())),
+            );
         }
         for row in &self.rows {
             builder.push_record(shown.iter().map(|column| &row[*column]));

@@ -283,8 +283,8 @@ fn check(trial: &TrialRecord) -> Result<(), ReportError> {
     if ![0, trial.faults.len()].contains(&trial.fault_kinds.len()) {
         return Err(invalid(trial, "it must have one kind for each fault"));
     }
-    if trial.id.is_empty() || trial.id != files::file_name(&trial.id) {
-        return Err(invalid(trial, "its id must be letters, digits, `-` and `_`"));
+    if !files::is_name(&trial.id) {
+        return Err(invalid(trial, &format!("its id must be {}", files::NAME_LETTERS)));
     }
     if !(trial.measured_s.is_finite() && trial.measured_s >= 0.0) {
         return Err(invalid(trial, "its measured time must be a number of seconds from 0"));

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from pandas import DataFrame
 
 # The mark that keeps a spreadsheet from running text as a formula.
-_GUARD = re.compile(r"""(^|[;\t\r\n])'(?=[\s"]*[=+@-])""")
+_GUARD = re.compile(r"""(^|[;\t\r\n])'(?=(?:[^\S\t\r\n]|["'])*[=+@-])""")
 
 
 def read(csv: bytes) -> DataFrame:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from ..errors import MissingResult
 from . import _frames, _html
 from ._flags import StrPath
+from ._foreign import has_file, visible
 
 if TYPE_CHECKING:
     from pandas import DataFrame
@@ -46,13 +47,14 @@ class Figure:
         return image + _html.paragraphs(self.caption)
 
 
-def saved_in(folder: Path) -> dict[str, Figure]:
+def saved_in(run: Path) -> dict[str, Figure]:
     """The figures of a run's `plots/`, by their names."""
     found = {}
-    for name in sorted({it.stem for extension in IMAGES for it in folder.glob(f"*.{extension}")}):
-        paths = {it: folder / f"{name}.{it}" for it in (*IMAGES, "pdf", "csv", "txt")}
-        files = {it: path.read_bytes() for it, path in paths.items() if path.is_file()}
+    images = (it for extension in IMAGES for it in run.glob(f"plots/*.{extension}"))
+    for name in sorted({it.stem for it in images if has_file(run, f"plots/{it.name}")}):
+        paths = {it: f"plots/{name}.{it}" for it in (*IMAGES, "pdf", "csv", "txt")}
+        files = {it: (run / path).read_bytes() for it, path in paths.items() if has_file(run, path)}
         # The provenance and the command follow in further paragraphs.
         caption = files.pop("txt", b"").decode().partition("\n\n")[0]
-        found[name] = Figure(caption.strip(), files)
+        found[name] = Figure(visible(caption.strip()), files)
     return found

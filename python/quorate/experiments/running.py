@@ -66,15 +66,18 @@ def resume(
     run: Run | StrPath,
     *,
     add_repeats: int | None = None,
+    trust: bool = False,
     run_python: bool = False,
     progress: Progress = True,
     check: bool = True,
 ) -> Run:
     """Continues an interrupted run, or adds repeats to a finished one. Otherwise like `run`.
 
-    The Python files in a result are code, and are run only with `run_python`.
+    A result that would run code, or use hosts, servers or files outside its folder, raises a
+    `CommandError` that lists them. `trust` allows them all, and `run_python` only Python files.
     """
-    flags = ["--json", f"--resume={os.fspath(run)}", *(["--run-python"] if run_python else [])]
+    flags = ["--json", f"--resume={os.fspath(run)}"]
+    flags += ["--trust"] if trust else ["--run-python"] if run_python else []
     flags += [] if add_repeats is None else [f"--add-repeats={add_repeats}"]
     with shown(progress) as on_line:
         finished = _command.run(["experiment", *flags], on_line)

@@ -16,6 +16,7 @@ from .. import _command
 from ..errors import MissingResult
 from . import _frames, _html, figures, plotting
 from ._flags import StrPath
+from ._foreign import has_file, visible
 from .figures import Figure
 from .verdicts import Verdict
 
@@ -59,12 +60,14 @@ class Run:
 
     def __init__(self, path: StrPath) -> None:
         self.path = Path(path).absolute()
+        if (self.path / _INFO).exists() and not has_file(self.path, _INFO):
+            raise MissingResult(f"{self.path / _INFO} is no plain file of the result")
         self.info = _document(self.path / _INFO)
 
     @property
     def question(self) -> str:
         """What the experiment has asked."""
-        return str(self.info["question"])
+        return visible(str(self.info["question"]))
 
     @cached_property
     def verdict(self) -> Verdict:
@@ -98,12 +101,12 @@ class Run:
     @cached_property
     def figures(self) -> dict[str, Figure]:
         """The figures of its report, by their names. The main one is "answer"."""
-        return figures.saved_in(self._derived / "plots")
+        return figures.saved_in(self._derived)
 
     @cached_property
     def summary(self) -> str:
         """The result with all tables and warnings, as text."""
-        return self._file("summary.txt").read_text("utf-8")
+        return visible(self._file("summary.txt").read_text("utf-8"))
 
     @property
     def report(self) -> Path:
@@ -122,7 +125,7 @@ class Run:
 
     def _repr_html_(self) -> str:
         def has(name: str) -> bool:
-            return (self._derived / name).is_file()
+            return has_file(self._derived, name)
 
         parts = [_html.block(f"<p><strong>{escape(self.question)}</strong></p>")]
         if self.info.get("interrupted"):
@@ -154,7 +157,7 @@ class Run:
         # Without the permissions, since the original may be read-only.
         for file in self.path.rglob("*"):
             place = file.relative_to(self.path)
-            if file.is_file() and place.parts[0] != "data":
+            if has_file(self.path, str(place)) and place.parts[0] != "data":
                 (copy / place).parent.mkdir(parents=True, exist_ok=True)
                 shutil.copyfile(file, copy / place)
         finished = _command.run(["report", str(copy)])
@@ -165,7 +168,9 @@ class Run:
 
     def _file(self, name: str) -> Path:
         file = self._derived / name
-        if not file.is_file():
+        if not has_file(self._derived, name):
+            if file.is_file():
+                raise MissingResult(f"{file} is a link that leads out of the result")
             is_excerpt = not (self.path / "trials").is_dir()
             why = ", and no trials/ to make it from" if is_excerpt else ""
             raise MissingResult(f"{self.path} has no {name}{why}")

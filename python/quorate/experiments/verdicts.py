@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
+from ._foreign import visible
 from ._html import paragraphs
 
 
@@ -34,7 +35,8 @@ class Verdict:
             # The sentence of a test repeats what was expected.
             if part and not any(part in line for line in lines):
                 lines.append(part)
-        return "\n".join(lines + [f"{name}: {case.sentence}" for name, case in self.cases.items()])
+        lines += [f"{name}: {case.sentence}" for name, case in self.cases.items()]
+        return visible("\n".join(lines))
 
     def _repr_html_(self) -> str:
         return paragraphs(str(self))

@@ -9,7 +9,7 @@ use super::progress::Progress;
 use super::scan::copy::{self, Demand, PARTIAL};
 use super::schema::Schema;
 use super::session::{PAGE_KEYS, TransferArgs};
-use crate::cli::{keyspace, print, say};
+use crate::cli::{keyspace, print_bytes, say};
 use quorate_api::scan::{Detail, Entry, Scan};
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -73,7 +73,7 @@ fn write(entries: &[Entry], out: &mut Vec<u8>) -> anyhow::Result<()> {
         entry.write_json(out, false);
         out.push(b'\n');
     }
-    print(out)
+    print_bytes(out)
 }
 
 fn incomplete(error: anyhow::Error, keys: u64, partial_may_help: bool) -> anyhow::Error {

@@ -3,7 +3,7 @@
 pub(super) mod copy;
 
 use super::session::{PAGE_KEYS, Session, TransferArgs};
-use crate::cli::{print, say};
+use crate::cli::{print, print_bytes, say};
 use bytes::Bytes;
 use quorate_api::scan::{Detail, Entry, Scan};
 use quorate_api::token;
@@ -66,7 +66,7 @@ fn list(session: &Arc<Session>, args: Args) -> anyhow::Result<()> {
             }
         }
         cursor = page.cursor.as_deref().map(token::encode);
-        print(std::mem::take(&mut out))
+        print_bytes(std::mem::take(&mut out))
     })?;
     if json {
         print(format!("],\"cursor\":{}}}\n", serde_json::json!(cursor)))?;

@@ -2,7 +2,7 @@
 
 use super::Place;
 use super::escape::{bytes, shown};
-use crate::cli::{FAILED, print, say};
+use crate::cli::{FAILED, print_bytes, say};
 use bytes::Bytes;
 use quorate_engine::EngineError;
 use quorate_engine::bulk::Sorter;
@@ -149,12 +149,12 @@ fn write(lines: Lines<'_>, args: &Args) -> anyhow::Result<Option<EngineError>> {
         }
         out.push_str(&line);
         if out.len() >= STEP_BYTES {
-            print(&out)?;
+            print_bytes(&out)?;
             out.clear();
         }
     }
     out.push_str(if args.place.json { "\n]\n" } else { "" });
-    print(&out)?;
+    print_bytes(&out)?;
     Ok(failed)
 }
 

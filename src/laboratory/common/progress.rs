@@ -7,6 +7,7 @@
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use quorate_report::internal::measure_in_words;
+use quorate_report::text::visible;
 use quorate_report::trial::{Mode, Trial};
 use std::cell::Cell;
 use std::io::{IsTerminal, Write};
@@ -37,6 +38,7 @@ impl Progress {
 
     /// A line that stays.
     pub fn say(&self, line: &str) {
+        let line = visible(line);
         match &self.bar {
             Some(bar) => bar.println(line),
             // Nobody may be reading; that must not end a measurement.
@@ -48,7 +50,7 @@ impl Progress {
     pub fn step(&self, what: &str) {
         match &self.bar {
             Some(bar) => {
-                bar.set_prefix(what.to_string());
+                bar.set_prefix(visible(what));
                 bar.set_message("");
                 bar.set_position(0);
             }
@@ -74,7 +76,7 @@ impl Progress {
             bar.set_position((part.clamp(0.0, 1.0) * 100.0) as u64);
             let left = self.end.get().map(|end| end.saturating_duration_since(Instant::now()));
             let left = left.map(|left| format!("  {} left", length(left))).unwrap_or_default();
-            bar.set_message(message() + &left);
+            bar.set_message(visible(&message()) + &left);
         }
     }
 

@@ -23,6 +23,8 @@ impl Scratch {
         fs::create_dir_all(parent).map_err(Error::io("create the results folder", parent))?;
         remove_stale(parent);
         let path = parent.join(format!("{PREFIX}{}", std::process::id()));
+        // What has this name already is not ours, and may lead elsewhere.
+        let _ = fs::remove_dir_all(&path);
         fs::create_dir_all(&path).map_err(Error::io("write the results folder", &path))?;
         Ok(Scratch(path))
     }

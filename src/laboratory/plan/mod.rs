@@ -28,6 +28,7 @@ mod pace;
 pub mod planned;
 pub mod queue;
 pub mod random_faults;
+pub mod reach;
 pub mod reuse;
 mod rings;
 pub mod roles;

@@ -95,8 +95,7 @@ impl<'a> Record<'a> {
         let summary = writer.finish(outcome.is_err()).map_err(failed)?;
         if let Err(error) = unless_interrupted(outcome) {
             let dir = quoted(&summary.dir.to_string_lossy());
-            let consent = if python::files().is_empty() { "" } else { " --run-python" };
-            let advice = format!("{dir} was kept; `--resume {dir}{consent}` continues the run");
+            let advice = format!("{dir} was kept; `--resume {dir}` continues the run");
             self.context.progress.say(&advice);
             return Err(error);
         }

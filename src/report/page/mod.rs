@@ -12,6 +12,7 @@ use crate::summary::Summary;
 use crate::tables::export::MainTable;
 use crate::tables::ledger;
 use crate::tables::violations::{self, Example};
+use crate::text::visible;
 use crate::tidy::cells::{self, Names};
 use crate::verdict::Answer;
 use crate::verdict::tradeoff::Tradeoff;
@@ -56,7 +57,7 @@ pub(super) fn write(
     let path = dir.join(files::PAGE);
     let text = render(summary, table, plots)
         .map_err(|error| ReportError::Draw { path: path.clone(), reason: format!("{error:#}") })?;
-    files::write_whole(&path, text.as_bytes())
+    files::write_whole(&path, visible(&text).as_bytes())
 }
 
 fn render(
@@ -89,8 +90,27 @@ fn render(
     };
     let mut environment = Environment::new();
     environment.set_auto_escape_callback(|_| AutoEscape::Html);
+    environment.add_filter("pieces", pieces);
     environment.add_template("page", TEMPLATE)?;
     environment.get_template("page")?.render(Value::from(Serde(page)))
+}
+
+/// Plain text and code in turn. Backticks mark code only around whole words, so that those within a
+/// name remain.
+fn pieces(text: &str) -> Vec<String> {
+    let (mut all, mut from) = (Vec::<String>::new(), 0);
+    for (at, _) in text.match_indices('`') {
+        let (before, after) = (text[..at].chars().next_back(), text[at + 1..].chars().next());
+        let outside = if all.len().is_multiple_of(2) { before } else { after };
+        if outside.is_none_or(|it| " ().,:;".contains(it)) {
+            all.push(text[from..at].to_string());
+            from = at + 1;
+        }
+    }
+    // A backtick that nothing closes is text.
+    let open = if all.len().is_multiple_of(2) { None } else { all.pop().map(|it| it + "`") };
+    all.push(open.unwrap_or_default() + &text[from..]);
+    all
 }
 
 #[cfg(test)]
@@ -159,6 +179,14 @@ mod tests {
         assert!(at("<p class=\"answer\">") < at("<table"));
         assert!(!text.contains("http://") && !text.contains("https://"), "no network");
         assert!(!text.contains("NaN") && !text.contains("inf%"));
+    }
+
+    #[test]
+    fn only_backticks_around_words_mark_code() {
+        assert_eq!(pieces("Run `a b`, then `c`d e`."), ["Run ", "a b", ", then ", "c`d e", "."]);
+        for plain in ["a`b beats a`c", "`a is best", ""] {
+            assert_eq!(pieces(plain), [plain]);
+        }
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! A picture as a list of shapes in logical pixels, independent of what will draw it.
 
 use super::output;
+use crate::text::is_unprintable;
 
 pub(super) type Point = (f64, f64);
 
@@ -98,8 +99,7 @@ impl Drawing {
 
 impl Text {
     pub fn new(content: impl Into<String>, at: Point, size: f64, colour: Colour) -> Self {
-        // XML does not allow control characters.
-        let content = content.into().replace(char::is_control, " ");
+        let content = content.into().replace(is_unprintable, " ");
         Self { content, at, size, bold: false, colour, anchor: Anchor::Start, upward: false }
     }
 

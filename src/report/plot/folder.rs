@@ -8,6 +8,7 @@ use crate::error::ReportError;
 use crate::record::Selection;
 use crate::store::files;
 use crate::summary::Summary;
+use crate::text::visible;
 use crate::tidy::Table;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -137,7 +138,8 @@ pub(super) fn write(
     let svg = output::svg(&drawing, &at("svg"))?;
     output::png(&drawing, &at("png"))?;
     pdf::write(&drawing, &at("pdf"))?;
-    files::write_whole(&at("txt"), format!("{title}. {caption}\n\n{source}\n").as_bytes())?;
+    let text = visible(&format!("{title}. {caption}\n\n{source}\n"));
+    files::write_whole(&at("txt"), text.as_bytes())?;
     let missing_glyphs = output::missing_glyphs(&drawing);
     let is_wide = drawing.width > WIDE_CM * super::figure::PIXELS_PER_CM;
     Ok(Plot { name, title, svg, caption, on_page: true, is_wide, missing_glyphs })

@@ -15,21 +15,12 @@ pub struct Design {
     pub search: Search,
     /// The repeats that were added after each look at the result.
     pub added_repeats: Vec<u32>,
-    /// The path of a file with strategies, or a list of them.
-    pub(crate) python: serde_json::Value,
 }
 
 impl Design {
     /// From an experiment file. A program that writes runs may put anything there.
     pub fn of(spec: &serde_json::Value) -> Design {
         Design::deserialize(spec).unwrap_or_default()
-    }
-
-    /// The command that goes on with the run in this folder.
-    pub(crate) fn resume(&self, folder: &str) -> String {
-        let has_code = self.python.is_string() || self.python.get(0).is_some();
-        let consent = if has_code { " --run-python" } else { "" };
-        format!("quorate experiment --resume {folder}{consent}")
     }
 
     pub(crate) fn is_extended(&self) -> bool {

@@ -37,7 +37,9 @@ pub(crate) const SUMMARY: &str = "summary.txt";
 /// contents or the new ones, also after a crash.
 pub(crate) fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), ReportError> {
     let hidden = hidden_name(path);
-    let mut file = fs::File::create(&hidden).map_err(ReportError::io("create", &hidden))?;
+    // What has this name may be a link. If it cannot be removed, the next line says so.
+    let _ = fs::remove_file(&hidden);
+    let mut file = fs::File::create_new(&hidden).map_err(ReportError::io("create", &hidden))?;
     file.write_all(bytes).map_err(ReportError::io("write", &hidden))?;
     file.sync_all().map_err(ReportError::io("sync", &hidden))?;
     fs::rename(&hidden, path).map_err(ReportError::io("rename to", path))
@@ -79,6 +81,13 @@ fn hidden_name(path: &Path) -> PathBuf {
     path.with_file_name(format!(".{name}.partial"))
 }
 
+pub(crate) const NAME_LETTERS: &str = "letters, digits, `-` and `_`";
+
+/// Whether [`file_name`] leaves it as it is, and it is not empty.
+pub(crate) fn is_name(name: &str) -> bool {
+    !name.is_empty() && file_name(name) == name
+}
+
 /// `name` with everything that is not a letter, a digit, `-` or `_` replaced, fit for a file name.
 pub(crate) fn file_name(name: &str) -> String {
     name.chars()
@@ -87,12 +96,13 @@ pub(crate) fn file_name(name: &str) -> String {
 }
 
 /// Keeps a spreadsheet from running a field as a formula, by putting `'` before it. Spreadsheets in
-/// many locales split at semicolons, so a cell may also begin inside a field.
+/// many locales split at semicolons, so a cell may also begin inside a field. A cell that looks
+/// guarded gets another `'`, so that a reader can always take one off.
 pub(crate) fn as_text(field: String) -> String {
     if field.parse::<f64>().is_ok_and(f64::is_finite) {
         return field;
     }
-    let is_padding = |c: char| c.is_whitespace() || c == '"';
+    let is_padding = |c: char| c.is_whitespace() || c == '"' || c == '\'';
     let cells = field.split_inclusive([';', '\t', '\r', '\n']).flat_map(|cell| {
         let is_formula = cell.trim_start_matches(is_padding).starts_with(['=', '+', '-', '@']);
         [if is_formula { "'" } else { "" }, cell]

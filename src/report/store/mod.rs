@@ -6,5 +6,6 @@ pub(crate) mod history;
 pub(crate) mod hlog;
 pub(crate) mod hosts;
 pub(crate) mod intervals;
+mod links;
 pub(crate) mod reader;
 pub(crate) mod seal;

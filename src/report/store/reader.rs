@@ -1,6 +1,6 @@
 //! Reads the record of a run back from its files.
 
-use super::{added, files, hlog, seal};
+use super::{added, files, hlog, links, seal};
 use crate::error::ReportError;
 use crate::record::{
     Design, FORMAT, Latencies, OpenInfo, Run, RunInfo, RunRecord, Span, StrategyFinding, Subject,
@@ -55,6 +55,7 @@ pub(crate) fn read_every_trial(dir: &Path) -> Result<RunRecord, ReportError> {
     if !run.is_file() {
         return Err(ReportError::NotARun { path: dir.to_path_buf(), missing: files::RUN });
     }
+    links::refuse(dir)?;
     check_format(&run)?;
     let info: RunInfo = read_json(&run, "what `quorate experiment` writes about a run")?;
     let folders = trial_folders(&dir.join(files::TRIALS))?;
@@ -131,6 +132,11 @@ fn read_trial(folder: &Path, info: &RunInfo) -> Result<TrialRecord, ReportError>
     let commit = &info.provenance.commit;
     let expected = format!("what this build writes about a trial (that one was commit {commit})");
     let mut trial = read_with(&path, &expected, TrialRecord::from_json)?;
+    // The id names the folder that is read, and removed if the trial was cut.
+    if !files::is_name(&trial.id) {
+        let (found, expected) = (format!("the id {:?}", trial.id), files::NAME_LETTERS.into());
+        return Err(ReportError::Damaged { path, line: None, found, expected });
+    }
     let response_path = folder.join(files::RESPONSE);
     let service_path = folder.join(files::SERVICE);
     let mut response = hlog::read(&response_path)?;

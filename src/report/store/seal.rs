@@ -11,9 +11,9 @@ use std::fmt::Write;
 use std::fs;
 use std::path::Path;
 
-const NAME: &str = "SHA256SUMS";
+pub(super) const NAME: &str = "SHA256SUMS";
 /// What is not remade by `quorate report`, nor too large to be passed on.
-const RECORD: [&str; 6] =
+pub(super) const RECORD: [&str; 6] =
     [files::SPEC, files::RUN, files::STRATEGIES, files::PYTHON_FOLDER, files::TRIALS, files::LOGS];
 
 /// Writes the hashes of the record in `dir`.

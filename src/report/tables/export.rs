@@ -4,6 +4,7 @@ use super::latex;
 use super::overview::Overview;
 use crate::error::ReportError;
 use crate::store::files;
+use crate::text::is_unprintable;
 use serde::Serialize;
 use std::path::Path;
 
@@ -55,7 +56,7 @@ impl MainTable {
 fn markdown(text: &str) -> String {
     let escape = |letter: char| match letter {
         _ if "\\`*_[]<>|&~$".contains(letter) => format!("\\{letter}"),
-        _ if letter.is_control() => " ".to_string(),
+        _ if is_unprintable(letter) => " ".to_string(),
         _ => letter.to_string(),
     };
     text.chars().map(escape).collect()

@@ -61,7 +61,7 @@ pub(crate) use decide::{holm_at, may_be_own, with_disturbed};
 pub use effects::Effect;
 pub(crate) use observe::{Bounds, Sample, unexercised};
 pub(crate) use question::Question;
-pub(crate) use reason::{ANY_RUN, Reason, search_advice};
+pub(crate) use reason::{ANY_RUN, Reason, resume, search_advice};
 pub use result::{Answer, Failure, Judged, Outcome, Ratio};
 pub use simulated::simulates;
 use std::collections::BTreeSet;

@@ -9,6 +9,12 @@ use std::fmt;
 /// Stands for the folder in advice that is saved with a run, which may be moved.
 pub(crate) const ANY_RUN: &str = "RUN";
 
+/// The command that goes on with the run in this folder. It has no `--trust`, so that whoever
+/// pastes it first sees what the run would do.
+pub(crate) fn resume(folder: &str) -> String {
+    format!("quorate experiment --resume {folder}")
+}
+
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Reason {
     NotMeasured,
@@ -194,7 +200,7 @@ impl Advice {
         let more = match run.info.searched {
             true => format!("Plan a new run with {} `repeats`", repeats + count),
             false => {
-                format!("Add repeats: `{} --add-repeats {count}`", run.design.resume(ANY_RUN))
+                format!("Add repeats: `{} --add-repeats {count}`", resume(ANY_RUN))
             }
         };
         let more = match self.repeats {

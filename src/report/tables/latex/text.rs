@@ -1,5 +1,7 @@
 //! Plain text for LaTeX, and an estimate of its width.
 
+use crate::text::is_unprintable;
+
 /// Characters that LaTeX would interpret, misprint or refuse.
 const COMMANDS: [(char, &str); 17] = [
     ('\\', "\\textbackslash{}"),
@@ -48,7 +50,7 @@ fn escape_letter(letter: char) -> String {
 }
 
 pub fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|it: char| it.is_whitespace() || it.is_control()).filter(|it| !it.is_empty())
+    text.split(|it: char| it.is_whitespace() || is_unprintable(it)).filter(|it| !it.is_empty())
 }
 
 /// Text for a column of `room` em. A word that is wider may break anywhere.
