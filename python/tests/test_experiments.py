@@ -188,7 +188,7 @@ def test_a_result_needs_trust_and_its_links_lead_nowhere(run, folder):
         with pytest.raises(errors.CommandError, match="(?s)touch ran.*pass `--trust`"):
             experiments.resume(copy, add_repeats=1, **consent)
     # Now the experiment is read, and found to be invalid.
-    with pytest.raises(errors.CommandError, match="simulation"):
+    with pytest.raises(errors.CommandError, match="can be simulated"):
         experiments.resume(copy, add_repeats=1, trust=True)
 
 
