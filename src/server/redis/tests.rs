@@ -6,14 +6,18 @@ use super::collection::{Collection, Type};
 use super::error::Error;
 use super::glob::Glob;
 use super::parser::{Limits, Parser, ProtocolError, Received, integer};
-use super::pipeline::{Order, Pipeline};
+use super::pipeline::{Order, Pipeline, Place};
+use super::reads::Reads;
 use super::reply::{Protocol, Value};
 use super::suggestion::quoted;
+use super::versions::Versions;
 use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
+use quorate_api::{Operation, Request};
+use quorate_strategies::conflict::Answer;
 
 const LIMITS: Limits =
     Limits { arguments: 8, argument_bytes: 1_000, request_bytes: 9_000, discards: true };
@@ -174,6 +178,89 @@ proptest! {
         }
         prop_assert_eq!(popped, Vec::from_iter(0..commands.len()));
     }
+
+    #[test]
+    fn only_neighbouring_reads_have_their_turn_together(
+        writes in vec(any::<bool>(), 1..30),
+        picks in vec(any::<usize>(), 30),
+    ) {
+        let (mut pipeline, mut running) = (Pipeline::default(), Vec::new());
+        for is_write in &writes {
+            let place = if *is_write { Place::Exclusive } else { Place::Shared };
+            pipeline.push((), Order::InTurn(place));
+        }
+        let mut open = Vec::from_iter(0..writes.len());
+        for pick in &picks[..writes.len()] {
+            running.extend(std::iter::from_fn(|| pipeline.next_ready().map(|it| it as usize)));
+            let reads = open.iter().take_while(|it| !writes[**it]).count();
+            prop_assert_eq!(&running, &open[..reads.max(1)]);
+            let finished = running.remove(pick % running.len());
+            open.retain(|it| *it != finished);
+            pipeline.finish(finished as u64);
+        }
+    }
+
+    /// Each event writes a key, lets a read look at its key, or delivers an answer.
+    #[test]
+    fn concurrent_reads_find_what_they_could_find_one_by_one(
+        keys in vec(0..3_usize, 1..8),
+        events in vec((0..3, any::<usize>()), 0..60),
+    ) {
+        let (mut reads, mut versions) = (Reads::default(), Versions::default());
+        let (mut states, mut found) = (vec![[0_u8; 3]], Vec::new());
+        let (mut asked, mut answers) = (Vec::from_iter(0..keys.len()), Vec::new());
+        for (number, key) in keys.iter().enumerate() {
+            reads.begin(number as u64, get(*key), versions.now());
+        }
+        for (kind, pick) in events.into_iter().chain([(1, 0), (2, 0)].repeat(64)) {
+            let mut state = states[states.len() - 1];
+            match kind {
+                0 => {
+                    state[pick % 3] += 1;
+                    states.push(state);
+                }
+                1 if !asked.is_empty() => {
+                    let number = asked.remove(pick % asked.len());
+                    answers.push((number, state[keys[number]]));
+                }
+                2 if !answers.is_empty() => {
+                    let (number, version) = answers.remove(pick % answers.len());
+                    let answer = Answer { values: Vec::new(), context: vec![version].into() };
+                    reads.answer(number as u64, number, Ok(answer), &mut versions);
+                    found.extend(std::iter::from_fn(|| reads.pop()));
+                    reads.repeat(versions.now(), |number, _| asked.push(number));
+                }
+                _ => {}
+            }
+        }
+        prop_assert!(found.iter().map(|it| it.0).eq(0..keys.len()));
+        let mut later = &states[..];
+        for (number, answered) in found {
+            let version = answered.unwrap().context[0];
+            let at = later.iter().position(|it| it[keys[number]] == version);
+            prop_assert!(at.is_some(), "read {number} has overtaken an earlier one");
+            later = &later[at.unwrap()..];
+        }
+    }
+}
+
+fn get(key: usize) -> Request {
+    let (key, operation) = (key.to_string().into(), Operation::Get);
+    Request { key, operation, level: None, context: None, timeout_ms: None, sloppy: None }
+}
+
+#[test]
+fn a_version_in_use_keeps_its_moment_and_others_are_forgotten() {
+    let mut versions = Versions::default();
+    let [used, unused] = [b"a", b"b"].map(|key| versions.note(key, b"1", true));
+    for number in 0..500_000_u32 {
+        versions.note(b"c", &number.to_be_bytes(), true);
+        if number % 100_000 == 0 {
+            assert_eq!(versions.note(b"a", b"1", true), used);
+        }
+    }
+    assert!(versions.note(b"b", b"1", true) > unused);
+    assert!(versions.note(b"a", b"1", false) > used, "its expiry is a change");
 }
 
 #[test]
