@@ -1,4 +1,4 @@
-//! Writes, reads and updates a key of a running cluster.
+//! Writes, reads and overwrites a key of a running cluster.
 //!
 //! `cargo run --example client -- 127.0.0.1:7101` (the `grpc` address of any node)
 
@@ -23,7 +23,8 @@ pub async fn run(seed: SocketAddr, out: &mut impl Write) -> Result<(), Box<dyn E
 
     client.put(key.clone(), value("tea"), &quorum).await?;
 
-    // The context of a read tells the cluster which versions the next write replaces.
+    // The context of a read tells the cluster which versions the next write replaces. Under `lww`
+    // it also replaces any other. `Client::update` loses no write: see shopping_cart.rs.
     let read = client.get(key.clone(), &quorum).await?;
     let update = CallOptions { context: Some(read.context), ..quorum.clone() };
     client.put(key.clone(), value("tea, milk"), &update).await?;

@@ -34,22 +34,20 @@ fn json_is_read_back_as_it_was_written() {
 #[test]
 fn conditions_take_a_star_and_lists() {
     let cluster = start();
-    for path in ["/v1/kv/plain", "/v1/kv/lock"] {
-        let status = |method, name, tags: &str| {
-            cluster.request(1, method, path, &[(name, tags)], b"").status
-        };
-        assert_eq!(status("PUT", "if-match", "*"), 412);
-        let written = cluster.request(1, "PUT", path, &[], b"one");
-        let tags = format!("\"AAAA\", {}", written.header("etag").unwrap());
-        assert_eq!(status("GET", "if-none-match", &tags), 304);
-        assert_eq!(status("GET", "if-match", &tags), 200);
-        assert_eq!(status("PUT", "if-match", &tags), 200);
-        assert_eq!(status("PUT", "if-match", &tags), 412);
-        assert_eq!(status("GET", "if-match", &tags), 412);
-        assert_eq!(status("GET", "if-none-match", &tags), 200);
-        assert_eq!(status("DELETE", "if-match", "*"), 204);
-        assert_eq!(status("GET", "if-none-match", "*"), 404);
-    }
+    let path = "/v1/kv/lock";
+    let status =
+        |method, name, tags: &str| cluster.request(1, method, path, &[(name, tags)], b"").status;
+    assert_eq!(status("PUT", "if-match", "*"), 412);
+    let written = cluster.request(1, "PUT", path, &[], b"one");
+    let tags = format!("\"AAAA\", {}", written.header("etag").unwrap());
+    assert_eq!(status("GET", "if-none-match", &tags), 304);
+    assert_eq!(status("GET", "if-match", &tags), 200);
+    assert_eq!(status("PUT", "if-match", &tags), 200);
+    assert_eq!(status("PUT", "if-match", &tags), 412);
+    assert_eq!(status("GET", "if-match", &tags), 412);
+    assert_eq!(status("GET", "if-none-match", &tags), 200);
+    assert_eq!(status("DELETE", "if-match", "*"), 204);
+    assert_eq!(status("GET", "if-none-match", "*"), 404);
 }
 
 #[test]

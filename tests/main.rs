@@ -8,6 +8,7 @@ mod build_commit;
 mod cli;
 mod cli_engine;
 mod common;
+mod conditions;
 mod conventions;
 mod credentials;
 mod data_folders;

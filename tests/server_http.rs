@@ -39,7 +39,7 @@ fn values_are_put_read_and_deleted_through_any_node() {
     let raw = get(&cluster, 1, "/v1/kv/text?raw");
     assert_eq!(raw.body, "grüße".as_bytes());
 
-    let deleted = cluster.request(2, "DELETE", "/v1/kv/text", &[("if-match", &version)], b"");
+    let deleted = cluster.request(2, "DELETE", &format!("/v1/kv/text?version={version}"), &[], b"");
     assert_eq!((deleted.status, deleted.body.len()), (204, 0));
     let read = get(&cluster, 3, "/v1/kv/text");
     assert_eq!(read.status, 404);
@@ -164,10 +164,9 @@ fn concurrent_writes_are_siblings_until_a_write_has_seen_both() {
 fn a_token_orders_a_write_under_lww_and_is_not_a_condition() {
     let cluster = start(1, "conflict: lww");
     let first = put_json(&cluster, 1, "/v1/kv/k", json!({"value": "first"}));
-    let seen = first.header("etag").unwrap().to_string();
+    let path = format!("/v1/kv/k?version={}", first.json()["version"].as_str().unwrap());
     put_json(&cluster, 1, "/v1/kv/k", json!({"value": "unseen"}));
-    let headers = [JSON, ("if-match", seen.as_str())];
-    let late = cluster.request(1, "PUT", "/v1/kv/k", &headers, b"{\"value\": \"late\"}");
+    let late = cluster.request(1, "PUT", &path, &[JSON], b"{\"value\": \"late\"}");
     assert_eq!(late.status, 200, "{}", late.text());
     assert_eq!(get(&cluster, 1, "/v1/kv/k").json()["value"], "late");
 }

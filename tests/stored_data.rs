@@ -101,9 +101,9 @@ impl Fixture {
 
     /// A write with the context of a read replaces all old versions.
     fn replace(&self, key: &str) {
-        let version = self.get(key)["body"]["version"].to_string();
-        let (path, headers) = (format!("/v1/kv/{key}"), [JSON, ("if-match", &version)]);
-        let reply = self.cluster.request(1, "PUT", &path, &headers, br#"{"value":"new"}"#);
+        let read = self.get(key);
+        let path = format!("/v1/kv/{key}?version={}", read["body"]["version"].as_str().unwrap());
+        let reply = self.cluster.request(1, "PUT", &path, &[JSON], br#"{"value":"new"}"#);
         assert_eq!(reply.status, 200, "{}", reply.text());
         assert_eq!(self.get(key)["body"]["value"], "new");
     }

@@ -11,10 +11,14 @@ fn start(strategy: &str) -> Cluster {
     Cluster::start(3, &format!("strategies: {{{strategy}}}\n  {TIMING}"))
 }
 
+/// The path of a write that has seen this `ETag`.
+fn path_of(key: &str, tag: Option<&str>) -> String {
+    let version = tag.map(|it| format!("&version={}", it.trim_matches('"')));
+    format!("/v1/kv/{key}?w=2{}", version.unwrap_or_default())
+}
+
 fn put(cluster: &Cluster, node: usize, key: &str, value: &str, context: Option<&str>) -> Response {
-    let context: Vec<_> = context.map(|token| ("if-match", token)).into_iter().collect();
-    let response =
-        cluster.request(node, "PUT", &format!("/v1/kv/{key}?w=2"), &context, value.as_bytes());
+    let response = cluster.request(node, "PUT", &path_of(key, context), &[], value.as_bytes());
     assert!([200, 201].contains(&response.status), "{}", response.text());
     response
 }
@@ -36,8 +40,7 @@ fn put_overwrite_read_delete(cluster: &Cluster) {
             assert_eq!((read.status, read.text().as_str()), (200, "second"), "{key} at n{node}");
         }
         let token = get(cluster, via, &key).header("etag").unwrap().to_string();
-        let path = format!("/v1/kv/{key}?w=2");
-        let deleted = cluster.request(via, "DELETE", &path, &[("if-match", &token)], b"");
+        let deleted = cluster.request(via, "DELETE", &path_of(&key, Some(&token)), &[], b"");
         assert_eq!(deleted.status, 204, "{}", deleted.text());
         for node in 1..=3 {
             assert_eq!(get(cluster, node, &key).status, 404, "{key} at n{node} after delete");

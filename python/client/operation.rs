@@ -25,9 +25,16 @@ pub enum Work {
 
 #[derive(Clone)]
 pub enum Operation {
-    Get { newest: bool },
-    Read { newest: bool },
+    Get {
+        newest: bool,
+    },
+    Read {
+        newest: bool,
+    },
     Put(NewValue),
+    BeginUpdate,
+    /// With what the read has found.
+    FinishUpdate(Answer, NewValue),
     Delete,
     Increment(i64),
     GetCounter,
@@ -51,7 +58,9 @@ impl Work {
         match self {
             Work::Data { operation, .. } => match operation {
                 Get { .. } | Read { .. } | GetCounter | GetSet | Operation::Scan(_) => false,
+                Operation::BeginUpdate => false,
                 Put(_) | Delete | Increment(_) | ChangeSet(_) | Swap(_) => true,
+                Operation::FinishUpdate(..) => true,
             },
             Work::Batch(all) => all.iter().any(|it| it.writes()),
             Work::Admin(Admin::Connect | Admin::Keyspaces) => false,
@@ -100,6 +109,12 @@ impl Operation {
             Operation::Get { newest } => Done::Value(read(client, &key, newest, how).await?, key),
             Operation::Read { newest } => Done::Record(read(client, &key, newest, how).await?, key),
             Operation::Put(new) => Done::Context(client.put(key, new, how).await?),
+            Operation::BeginUpdate => {
+                Done::Record(client.begin_update(key.clone(), how).boxed().await?, key)
+            }
+            Operation::FinishUpdate(read, new) => {
+                Done::Context(client.finish_update(key, &read, new, how).boxed().await?)
+            }
             Operation::Delete => Done::Context(client.delete(key, how).await?),
             Operation::Increment(by) => {
                 let (_, sum) = internal::increment(client, key, by, how).boxed().await?;

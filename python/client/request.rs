@@ -9,7 +9,7 @@ use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
 use quorate_api::order::Order;
 use quorate_api::scan::{Detail, Scan};
 use quorate_client::NewValue;
-use quorate_strategies::conflict::SetChange;
+use quorate_strategies::conflict::{Answer, Payload, SetChange, Shown, Version};
 use std::sync::Arc;
 
 type Options<'py> = Bound<'py, PyDict>;
@@ -166,6 +166,38 @@ impl Request {
             .at(Bytes::copy_from_slice(cursor.unwrap_or_default()));
         let (operation, options) = (Operation::Scan(scan), arguments::options(options, None)?);
         Ok(Request(Arc::new(Work::Data { key: Bytes::new(), operation, options })))
+    }
+
+    #[staticmethod]
+    #[pyo3(signature = (key, **options))]
+    fn _begin_update(key: &Any<'_>, options: Option<&Options<'_>>) -> PyResult<Request> {
+        on_key(key, Operation::BeginUpdate, None, options)
+    }
+
+    /// `siblings` has the content type, the flags and the expiry of each value that was read.
+    #[staticmethod]
+    #[pyo3(signature = (key, value, ttl, context, siblings, **options))]
+    fn _finish_update(
+        key: &Any<'_>,
+        value: &Any<'_>,
+        ttl: Option<f64>,
+        context: &[u8],
+        siblings: Vec<(String, u32, Option<f64>)>,
+        options: Option<&Options<'_>>,
+    ) -> PyResult<Request> {
+        let shown = |(content_type, flags, expires_at): (String, u32, Option<f64>)| {
+            let expires_at_ms = expires_at.map(|seconds| (seconds * 1_000.0).round() as u64);
+            let (value, content_type) = (Bytes::new(), content_type.into());
+            let payload = Payload { value, content_type, flags, expires_at_ms };
+            Shown { payload, version: Version::default() }
+        };
+        let values = Vec::from_iter(siblings.into_iter().map(shown));
+        let Payload { content_type, flags, .. } =
+            values.first().map(|it| it.payload.clone()).unwrap_or_default();
+        let (value, ttl_ms) = (data("value", value)?, ttl_ms(ttl)?);
+        let read = Answer { values, context: Bytes::copy_from_slice(context) };
+        let new = NewValue { value, content_type, flags, ttl_ms };
+        on_key(key, Operation::FinishUpdate(read, new), None, options)
     }
 
     #[staticmethod]

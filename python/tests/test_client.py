@@ -174,6 +174,24 @@ def test_an_update_starts_again_after_a_conflict(client, cluster, key):
             client.update(key, change, retry_for=0)
 
 
+def test_an_update_is_refused_where_it_could_lose_a_write(client, key):
+    client.put(key, "kept")
+    with pytest.raises(errors.Refused, match="linearizable keyspace"):
+        client.update(key, lambda _: pytest.fail("`change` was called"))
+    assert client.get(key) == b"kept"
+
+
+@pytest.mark.parametrize("prefix", ["lock:", "cart:"])
+def test_an_update_keeps_the_expiry_and_the_metadata(client, key, prefix):
+    key = prefix + key
+    client.put(key, "1", ttl=3600, content_type="application/json", flags=7)
+    [old] = client.read(key).siblings
+    client.update(key, lambda _: "2")
+    assert client.read(key).siblings == (Sibling(b"2", "application/json", 7, old.expires_at),)
+    client.update(key, lambda _: "3", ttl=7200)
+    assert client.read(key).siblings[0].expires_at > old.expires_at + 3000
+
+
 def test_batches_and_scans(client, key):
     stored = {f"{key}:{at:03}".encode(): str(at).encode() for at in range(300)}
     client.batch(Request.put(*pair) for pair in stored.items())

@@ -68,6 +68,7 @@ pub const FEATURES: &[&str] = &[
     COMMANDS,
     DISKS,
     FOLDING,
+    crate::guard::GUARDS,
     KEYSPACE_CHANGES,
     KEYSPACES,
     MAINTENANCE,

@@ -31,6 +31,7 @@ pub mod cluster;
 pub mod extension;
 pub mod factor;
 pub mod guarantees;
+pub mod guard;
 #[doc(hidden)]
 pub mod internal;
 pub mod jobs;
@@ -340,6 +341,8 @@ pub enum Operation {
     /// A read-modify-write of a linearizable key; [`atomic::Report::unpack`] finds its result in
     /// the answer.
     Atomic(Box<atomic::Atomic>),
+    /// Another operation, which is refused where it could lose an update.
+    Guarded(Box<guard::Guarded>),
 }
 
 impl Operation {
@@ -351,13 +354,13 @@ impl Operation {
     /// What selects the keyspace of a request with this key: the key, or the prefix of a scan.
     #[inline]
     pub fn subject<'a>(&'a self, key: &'a [u8]) -> &'a [u8] {
-        if let Operation::Scan(scan) = self { &scan.prefix } else { key }
+        if let Operation::Scan(scan) = self.unguarded() { &scan.prefix } else { key }
     }
 
     /// Whether it changes nothing.
     #[inline]
     pub fn is_read(&self) -> bool {
-        matches!(self, Operation::Get | Operation::GetNewest | Operation::Scan(_))
+        matches!(self.unguarded(), Operation::Get | Operation::GetNewest | Operation::Scan(_))
     }
 }
 

@@ -80,10 +80,15 @@ pub(super) struct KeyArgs {
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct ContextArgs {
     /// Context token from an earlier response. With vector_clock the write replaces the versions it
-    /// covers; with lww it is ordered after them. On a linearizable key the write fails unless the
-    /// version matches ('' requires that the key has no value)
+    /// covers; with lww it is only ordered after them. A linearizable key checks it as it does
+    /// `--if-version`
     #[arg(long, value_name = "TOKEN", value_parser = token::decode, allow_hyphen_values = true)]
     pub context: Option<Bytes>,
+    /// Write only if the key has this version ('' requires that it has no value). Keys that are not
+    /// linearizable refuse this
+    #[arg(long, value_name = "TOKEN", value_parser = token::decode, allow_hyphen_values = true)]
+    #[arg(conflicts_with = "context")]
+    pub if_version: Option<Bytes>,
 }
 
 fn nonempty(text: &str) -> Result<String, String> {

@@ -20,7 +20,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         "`--context` is empty, and covers no value; allowed: the context of a read, or none"
     );
     let options = key.options(context.context);
-    let delete = async |client: &Client| client.delete(key.key(), &options).await;
+    let if_version = context.if_version;
+    let delete = async |client: &Client| match if_version {
+        Some(version) => client.delete_if(key.key(), version, &options).await,
+        None => client.delete(key.key(), &options).await,
+    };
     let written = key.call(delete)?;
     finish_write(&key.access, written)
 }

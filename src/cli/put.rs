@@ -53,8 +53,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     let options = args.key.options(args.context.context);
     let access = &args.key.access;
-    let put =
-        async |client: &quorate_client::Client| client.put(args.key.key(), new, &options).await;
+    let (key, if_version) = (args.key.key(), args.context.if_version);
+    let put = async |client: &quorate_client::Client| match if_version {
+        Some(version) => client.put_if(key, version, new, &options).await,
+        None => client.put(key, new, &options).await,
+    };
     let written = args.key.call(put)?;
     finish_write(access, written)
 }

@@ -15,8 +15,8 @@ use tokio::sync::oneshot;
 pub struct CallOptions {
     pub level: Option<Level>,
     /// The token of an earlier reply. It says which version the writer has seen; see
-    /// [`quorate_strategies::conflict`]. For a linearizable key it is also a condition: the write
-    /// fails if the key has another version.
+    /// [`quorate_strategies::conflict`]. A write of a linearizable key fails if that has another
+    /// version. To rely on this, use [`Client::put_if`], which other keys refuse.
     pub context: Option<Bytes>,
     /// The time limit of the whole call, including retries. None: the timeout of the client.
     pub timeout_ms: Option<u32>,
@@ -40,6 +40,12 @@ pub struct NewValue {
     pub flags: u32,
     /// Time to live in milliseconds. It starts when the coordinator gets the request.
     pub ttl_ms: Option<u64>,
+}
+
+impl From<NewValue> for Operation {
+    fn from(NewValue { value, content_type, flags, ttl_ms }: NewValue) -> Operation {
+        Operation::Put { value, content_type, flags, ttl_ms }
+    }
 }
 
 /// The callback of one request: it wakes the task that waits for the reply.
@@ -85,8 +91,7 @@ impl Client {
         new: NewValue,
         options: &CallOptions,
     ) -> Result<Bytes, Failure> {
-        let NewValue { value, content_type, flags, ttl_ms } = new;
-        self.write(key, Operation::Put { value, content_type, flags, ttl_ms }, options).await
+        self.write(key, new.into(), options).await
     }
 
     /// Deletes the versions that the context names, or all versions if there is no context. Returns

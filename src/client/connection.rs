@@ -113,7 +113,7 @@ pub(super) struct SessionContext {
 }
 
 fn size(request: &Request) -> usize {
-    let value = match &request.operation {
+    let value = match request.operation.unguarded() {
         Operation::Put { value, .. } => value.len(),
         Operation::Restore(record) => record.bytes().len(),
         Operation::Set(change) => change.bytes(),

@@ -41,6 +41,7 @@ mod atomics;
 mod calls;
 mod centers;
 mod compaction;
+mod conditions;
 mod connection;
 mod features;
 mod gateway;
@@ -226,6 +227,7 @@ struct Shared {
     has_partial_scans: tokio::sync::OnceCell<()>,
     has_bounded_scans: tokio::sync::OnceCell<()>,
     has_atomics: tokio::sync::OnceCell<()>,
+    has_guards: tokio::sync::OnceCell<()>,
     /// Cancelled when the last clone is dropped: ends all tasks.
     stop: CancellationToken,
     /// Notified when a connection is lost.
@@ -313,6 +315,7 @@ impl Client {
             has_partial_scans: Default::default(),
             has_bounded_scans: Default::default(),
             has_atomics: Default::default(),
+            has_guards: Default::default(),
             locality: Default::default(),
             options,
             stop,

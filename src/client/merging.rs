@@ -1,6 +1,6 @@
 //! Calls for keys that several clients write at once: siblings and sets.
 
-use super::{CallOptions, Client, NewValue};
+use super::{CallOptions, Client};
 use bytes::Bytes;
 use quorate_api::{Failure, Operation};
 use quorate_strategies::conflict::{Answer, SetChange, Shown};
@@ -27,22 +27,6 @@ impl Client {
     ) -> Result<(T, Bytes), Failure> {
         let Answer { values, context } = self.get(key, options).await?;
         Ok((merge(&values), context))
-    }
-
-    /// Reads a key, and replaces its siblings with what `merge` makes of them. The read and the
-    /// write each get the whole timeout. Returns the version token of the write.
-    ///
-    /// # Errors
-    /// As with [`Client::put`]. On a linearizable key, [`Failure::OtherVersion`] if another client
-    /// wrote in between.
-    pub async fn update(
-        &self,
-        key: Bytes,
-        merge: impl FnOnce(&[Shown]) -> NewValue,
-        options: &CallOptions,
-    ) -> Result<Bytes, Failure> {
-        let (new, context) = self.get_merged(key.clone(), merge, options).await?;
-        self.put(key, new, &CallOptions { context: Some(context), ..options.clone() }).await
     }
 
     /// The sorted elements of a set, and the context for a later remove.

@@ -33,8 +33,8 @@ pub mod message {
     pub use quorate_api::{
         Ballot, Digest, EMBEDDED_JSON, Failure, Header, KeyRequest, LastHeard, Level, MemberState,
         Message, Operation, Outcome, READ_ONLY, Refused, Reply, Request, RequestId, UnknownLevel,
-        atomic, cluster, extension, factor, guarantees, jobs, keyspace, loss, order, placement,
-        rebalance, recovery, room, scan, spread, token, trace, ttl,
+        atomic, cluster, extension, factor, guarantees, guard, jobs, keyspace, loss, order,
+        placement, rebalance, recovery, room, scan, spread, token, trace, ttl,
     };
 
     #[deprecated(note = "use `LastHeard`")]

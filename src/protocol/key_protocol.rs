@@ -4,6 +4,7 @@ use crate::readiness::CLOCK_AHEAD;
 use crate::step_context::StepContext;
 use crate::{acceptor, summary};
 use bytes::Bytes;
+use quorate_api::guard::Writes;
 use quorate_api::{Ballot, Failure, Refused};
 use quorate_strategies::conflict::{Answer, Record, Resolver};
 
@@ -26,6 +27,15 @@ impl<'a> KeyProtocol<'a> {
         match self {
             KeyProtocol::Quorum(resolver) => Some(resolver),
             KeyProtocol::Paxos { .. } => None,
+        }
+    }
+
+    /// What a write with a context does to those that it has not seen.
+    pub fn writes(self) -> Writes {
+        match self {
+            KeyProtocol::Quorum(resolver) if resolver.keeps_concurrent() => Writes::Lossless,
+            KeyProtocol::Quorum(_) => Writes::Ordered,
+            KeyProtocol::Paxos { .. } => Writes::Conditional,
         }
     }
 

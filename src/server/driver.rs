@@ -146,13 +146,14 @@ impl State {
 }
 
 fn kind_of(request: &Request) -> Kind {
-    match request.operation {
-        _ if quorate_api::internal::sums::amount(&request.operation).is_some() => Kind::Increment,
+    match request.operation.unguarded() {
+        other if quorate_api::internal::sums::amount(other).is_some() => Kind::Increment,
         Operation::Get | Operation::GetNewest => Kind::Get,
         Operation::Put { .. }
         | Operation::Restore(_)
         | Operation::Set(_)
-        | Operation::Atomic(_) => Kind::Put,
+        | Operation::Atomic(_)
+        | Operation::Guarded(_) => Kind::Put,
         Operation::Scan(_) => Kind::Scan,
         Operation::Delete => Kind::Delete,
         Operation::Increment(_) => Kind::Increment,

@@ -18,10 +18,6 @@ impl NodeHandle {
         self.shared.keyspaces.lock().clone()
     }
 
-    pub fn is_linearizable(&self, key: &[u8]) -> bool {
-        self.shared.keyspaces.lock().iter().any(|it| it.linearizable && it.matches(key))
-    }
-
     /// Returns when the keyspace is active.
     pub async fn create_keyspace(&self, keyspace: Keyspace) -> Result<(), Failure> {
         self.decided(|reply| Inbound::CreateKeyspace { keyspace: keyspace.into(), reply }).await

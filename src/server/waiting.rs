@@ -70,7 +70,11 @@ pub fn detach(mut request: Request, frame_bytes: usize, waiting: usize) -> Reque
 
 fn fields(request: &mut Request) -> impl Iterator<Item = &mut Bytes> {
     let mut bounds = None;
-    let of_put = match &mut request.operation {
+    let operation = match &mut request.operation {
+        Operation::Guarded(guarded) => &mut guarded.operation,
+        plain => plain,
+    };
+    let of_put = match operation {
         Operation::Put { value, content_type, .. } => [Some(value), Some(content_type)],
         Operation::Scan(scan) => {
             bounds = Some([&mut scan.start, &mut scan.end]);

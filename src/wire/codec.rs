@@ -46,6 +46,11 @@ impl Input {
         self.offset == self.end
     }
 
+    /// The next byte, which stays unread.
+    pub(crate) fn peek(&self) -> Option<u8> {
+        self.bytes[self.offset..self.end].first().copied()
+    }
+
     /// Ends the present item here. Whatever follows is the next ones.
     pub(crate) fn end_item(&mut self) {
         self.end = self.offset;

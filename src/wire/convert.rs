@@ -5,6 +5,7 @@
 
 use super::{Answer, Failure, Put, Reply, Request, Shown, Written, failure, reply, request};
 use bytes::Bytes;
+use quorate_api::guard::Writes;
 use quorate_api::keyspace::{Alteration, Keyspace};
 use quorate_api::order::Order;
 use quorate_api::{Level, Operation};
@@ -68,12 +69,24 @@ pub(crate) fn decode_level(number: u32) -> Result<Option<Level>, Malformed> {
     }
 }
 
-/// Encodes a request. Its reply will have the same `tag`. A scan has its own service, so it
-/// becomes a request without an operation, which nodes reject. So does an atomic operation.
+/// Encodes a request. Its reply will have the same `tag`. What `Store` does not offer, such as a
+/// scan or an atomic operation, becomes a request without an operation, which nodes reject.
 pub fn encode_request(tag: u64, request: quorate_api::Request) -> Request {
-    let operation = match request.operation {
+    Request {
+        tag,
+        key: request.key,
+        level: encode_level(request.level),
+        context: request.context,
+        timeout_ms: request.timeout_ms.unwrap_or(0),
+        sloppy: request.sloppy,
+        operation: encode_operation(request.operation),
+    }
+}
+
+fn encode_operation(operation: Operation) -> Option<request::Operation> {
+    Some(match operation {
         Operation::Get => request::Operation::Get(super::Get {}),
-        Operation::Scan(_) | Operation::Atomic(_) => return Request { tag, ..Request::default() },
+        Operation::Scan(_) | Operation::Atomic(_) => return None,
         Operation::Restore(record) => request::Operation::Restore(record.bytes().clone()),
         Operation::GetNewest => request::Operation::GetNewest(super::Get {}),
         Operation::Set(SetChange { add, remove }) => {
@@ -84,20 +97,25 @@ pub fn encode_request(tag: u64, request: quorate_api::Request) -> Request {
         Operation::Put { value, content_type, flags, ttl_ms } => {
             request::Operation::Put(Put { value, content_type, flags, ttl_ms })
         }
-    };
-    Request {
-        tag,
-        key: request.key,
-        level: encode_level(request.level),
-        context: request.context,
-        timeout_ms: request.timeout_ms.unwrap_or(0),
-        sloppy: request.sloppy,
-        operation: Some(operation),
-    }
+        Operation::Guarded(it) if it.needs == Writes::Conditional && it.kept_expiry.is_none() => {
+            match encode_operation(it.operation)? {
+                request::Operation::Put(put) => request::Operation::PutIf(put),
+                request::Operation::Delete(delete) => request::Operation::DeleteIf(delete),
+                _ => return None,
+            }
+        }
+        Operation::Guarded(_) => return None,
+    })
 }
 
 /// Decodes a request.
 pub fn decode_request(request: Request) -> Result<quorate_api::Request, Malformed> {
+    let put = |Put { value, content_type, flags, ttl_ms }| Operation::Put {
+        value,
+        content_type,
+        flags,
+        ttl_ms,
+    };
     let operation = match request.operation {
         None => return Err(Malformed::new("Request", "no operation, or an unknown one")),
         Some(request::Operation::Get(_)) => Operation::Get,
@@ -111,9 +129,14 @@ pub fn decode_request(request: Request) -> Result<quorate_api::Request, Malforme
         }
         Some(request::Operation::Delete(_)) => Operation::Delete,
         Some(request::Operation::Increment(increment)) => Operation::Increment(increment.by),
-        Some(request::Operation::Put(Put { value, content_type, flags, ttl_ms })) => {
-            Operation::Put { value, content_type, flags, ttl_ms }
+        Some(request::Operation::Put(it)) => put(it),
+        Some(request::Operation::PutIf(_) | request::Operation::DeleteIf(_))
+            if request.context.is_none() =>
+        {
+            return Err(Malformed::new("Request", "`put_if` and `delete_if` need a `context`"));
         }
+        Some(request::Operation::PutIf(it)) => put(it).needing(Writes::Conditional),
+        Some(request::Operation::DeleteIf(_)) => Operation::Delete.needing(Writes::Conditional),
     };
     Ok(quorate_api::Request {
         key: request.key,

@@ -22,7 +22,8 @@ pub struct Request {
     pub level: u32,
     /// What the writer has seen, and so replaces: the `context` of an `Answer` or of a `Written` of
     /// this key, never the `version` of one value. None: a blind write.
-    /// For a linearizable key it is a condition: this version, or if it is empty, no value at all.
+    /// Under `lww` it only orders the write, which may replace a newer one. A linearizable key checks
+    /// it as a condition. To rely on that, use `put_if` or `delete_if`, which other keys refuse.
     #[prost(bytes = "bytes", optional, tag = "8")]
     pub context: ::core::option::Option<::prost::bytes::Bytes>,
     /// 0: the node's default.
@@ -31,7 +32,7 @@ pub struct Request {
     /// Whether other nodes may count for owners that are down. None: the node's default.
     #[prost(bool, optional, tag = "10")]
     pub sloppy: ::core::option::Option<bool>,
-    #[prost(oneof = "request::Operation", tags = "3, 4, 5, 6, 40, 50, 51")]
+    #[prost(oneof = "request::Operation", tags = "3, 4, 5, 6, 40, 50, 51, 52, 53")]
     pub operation: ::core::option::Option<request::Operation>,
 }
 /// Nested message and enum types in `Request`.
@@ -54,6 +55,13 @@ pub mod request {
         /// Returns only the newest sibling, with a context that covers all.
         #[prost(message, tag = "51")]
         GetNewest(super::Get),
+        /// Writes with `context` as their condition: the key has this version, or if it is empty, no
+        /// value at all. They fail as OTHER_VERSION otherwise, and as INVALID unless the key is
+        /// linearizable.
+        #[prost(message, tag = "52")]
+        PutIf(super::Put),
+        #[prost(message, tag = "53")]
+        DeleteIf(super::Delete),
     }
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

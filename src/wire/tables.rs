@@ -9,6 +9,7 @@ use crate::{
     MembersReply, StatusReply,
 };
 use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
+use quorate_api::guard::{Guarded, Writes};
 use quorate_api::scan::ListRequest;
 use quorate_api::{
     Ballot, Digest, Failure, Header, KeyRequest, LastHeard, Level, MemberState, Message, Operation,
@@ -127,6 +128,22 @@ impl Codec for Atomic {
     }
 }
 
+/// Only the first four operations are read. Guards within guards could overflow the stack.
+impl Codec for Guarded {
+    fn put(&self, out: &mut Vec<u8>) {
+        self.needs.put(out);
+        self.kept_expiry.put(out);
+        self.operation.put(out);
+    }
+    fn take(input: &mut Input) -> Result<Self, Malformed> {
+        let (needs, kept_expiry) = (Codec::take(input)?, Codec::take(input)?);
+        match input.peek() {
+            Some(other @ 5..) => Err(input.unknown("guarded Operation", other)),
+            _ => Ok(Guarded { needs, kept_expiry, operation: Codec::take(input)? }),
+        }
+    }
+}
+
 structs! {
     Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
     LastHeard { incarnation, sent_us, held_us, voted }
@@ -217,7 +234,13 @@ enums! {
         41 Restore(record),
         50 Set(change),
         51 GetNewest,
+        52 Guarded(guarded),
         100 Atomic(atomic),
+    }
+    Writes {
+        1 Ordered,
+        2 Lossless,
+        3 Conditional,
     }
     Update {
         1 Put { value, expiry },

@@ -26,12 +26,11 @@ fn the_version_of_a_value_is_a_context() {
 }
 
 #[test]
-fn a_delete_may_have_a_body_or_an_empty_if_match() {
+fn a_delete_may_have_a_body() {
     let cluster = Cluster::start(1, ONE_NODE);
-    let empty = [("if-match", "\"\"")];
-    for (headers, body) in [(&[][..], "{}"), (&[], "null"), (&[], "any text"), (&empty, "")] {
+    for body in ["{}", "null", "any text"] {
         assert_eq!(cluster.request(1, "PUT", "/v1/kv/k", &[], b"v").status, 200);
-        assert_eq!(cluster.request(1, "DELETE", "/v1/kv/k", headers, body.as_bytes()).status, 204);
+        assert_eq!(cluster.request(1, "DELETE", "/v1/kv/k", &[], body.as_bytes()).status, 204);
         assert_eq!(cluster.request(1, "GET", "/v1/kv/k", &[], b"").status, 404, "{body}");
     }
 }

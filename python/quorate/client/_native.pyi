@@ -69,6 +69,17 @@ class Request(Generic[_T_co]):
         **options: Unpack[Options],
     ) -> Request[Page]: ...
     @staticmethod
+    def _begin_update(key: Data, **options: Unpack[Options]) -> Request[Record]: ...
+    @staticmethod
+    def _finish_update(
+        key: Data,
+        value: Data,
+        ttl: float | None,
+        context: bytes,
+        siblings: Sequence[tuple[str, int, float | None]],
+        **options: Unpack[Options],
+    ) -> Request[bytes]: ...
+    @staticmethod
     def _batch(requests: Sequence[Request[Any]]) -> Request[list[Any]]: ...
     @staticmethod
     def _connect() -> Request[None]: ...

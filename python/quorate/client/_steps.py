@@ -69,11 +69,12 @@ def update(
     """See `Client.update`."""
     waits = pauses(seconds("retry_for", retry_for))
     while True:
-        record: Record = yield Request.read(key, **options)
+        record: Record = yield Request._begin_update(key, **options)
         value = change(record.values)
+        siblings = [(it.content_type, it.flags, it.expires_at) for it in record.siblings]
         try:
-            context: bytes = yield Request.put(
-                key, value, ttl=ttl, context=record.context, **options
+            context: bytes = yield Request._finish_update(
+                key, value, ttl, record.context, siblings, **options
             )
         except Conflict:
             if (pause := next(waits, None)) is None:

@@ -67,9 +67,10 @@ class Client(Base):
     ) -> bytes:
         """Stores a value, which expires after `ttl` seconds. Returns a context that covers it.
 
-        The value replaces those that `context` covers. On a linearizable key the context is a
-        condition: the put raises `Conflict` if the key has another version, and `b""` requires that
-        it has no value. `content_type` and `flags` are stored with the value.
+        The value replaces those that `context` covers. Under `lww` it may also replace a newer one.
+        On a linearizable key the put raises `Conflict` if the key has another version, and `b""`
+        requires that it has no value. To rely on a condition, use `update` or `compare_and_set`,
+        which other keys refuse. `content_type` and `flags` are stored with the value.
         """
         request = Request.put(
             key, value, ttl=ttl, context=context, content_type=content_type, flags=flags, **options
@@ -97,9 +98,12 @@ class Client(Base):
         """Reads a key, and replaces its values with `change(values)`. Returns the new context.
 
         If another client writes a linearizable key in between, this starts again, and raises
-        `Conflict` after `retry_for` seconds. So `change` may be called several times.
+        `Conflict` after `retry_for` seconds. So `change` may be called several times. Under
+        `vector_clock`, the other write stays as a sibling. Where it would be lost, as under `lww`,
+        this raises `Refused` without calling `change`.
 
-        As with `put`, the new value has the given `ttl`, and not that of the old one.
+        The new value keeps the content type, the flags and, without `ttl`, the expiry of the old
+        one. Of siblings, it keeps the latest expiry and the other metadata of the first.
         """
         return self._drive(_steps.update(key, change, ttl, retry_for, options))
 

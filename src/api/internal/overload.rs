@@ -52,13 +52,13 @@ pub fn check_age(request: &mut Request, age_ms: u32, timeout_ms: u32) -> Result<
 /// What a request counts among the unfinished writes.
 #[inline]
 pub fn write_bytes(request: &Request) -> usize {
-    let own = match &request.operation {
+    let own = match request.operation.unguarded() {
         Operation::Get | Operation::GetNewest | Operation::Scan(_) => return 0,
         Operation::Put { value, content_type, .. } => value.len() + content_type.len(),
         Operation::Restore(record) => record.bytes().len(),
         Operation::Set(change) => change.bytes(),
         Operation::Atomic(atomic) => atomic.operands().iter().map(|it| it.len()).sum(),
-        Operation::Delete | Operation::Increment(_) => 0,
+        Operation::Delete | Operation::Increment(_) | Operation::Guarded(_) => 0,
     };
     own + request.key.len() + request.context.as_ref().map_or(0, |it| it.len())
 }

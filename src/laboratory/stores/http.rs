@@ -198,7 +198,10 @@ impl Ask for Node {
                 (Method::POST, body.to_string().into(), None)
             }
             Operation::Delete => (Method::DELETE, Bytes::new(), None),
-            Operation::Scan(_) | Operation::Restore(_) | Operation::Atomic(_) => {
+            Operation::Scan(_)
+            | Operation::Restore(_)
+            | Operation::Atomic(_)
+            | Operation::Guarded(_) => {
                 return Ok(super::tasks::unsupported());
             }
             Operation::Increment(by) => {
@@ -206,12 +209,15 @@ impl Ask for Node {
                 (Method::POST, format!("{{\"by\": {by}}}").into(), None)
             }
         };
-        let seen = match context {
-            // Only linearizable keys have no level.
-            Some(none) if none.is_empty() => level.is_none().then(|| (IF_NONE_MATCH, "*".into())),
-            other => other.map(|it| (IF_MATCH, format!("\"{}\"", token::encode(&it)))),
+        // Only linearizable keys have no level. For the others, a context is no condition.
+        let (seen, version) = match (context.map(|it| token::encode(&it)), level.is_none()) {
+            (Some(none), true) if none.is_empty() => (Some((IF_NONE_MATCH, "*".into())), None),
+            (Some(text), true) => (Some((IF_MATCH, format!("\"{text}\""))), None),
+            (Some(text), false) if !text.is_empty() => (None, Some(format!("version={text}"))),
+            _ => (None, None),
         };
-        for (mark, part) in ['?', '&'].into_iter().zip(level.iter().chain(&option)) {
+        let parts = level.iter().chain(&option).chain(&version);
+        for (mark, part) in ['?', '&', '&'].into_iter().zip(parts) {
             path.push(mark);
             path.push_str(part);
         }

@@ -30,6 +30,7 @@ mod background;
 mod changing;
 mod collection;
 mod gather;
+mod guard;
 mod handoff;
 mod nearby;
 mod pager;
@@ -59,6 +60,7 @@ use bytes::Bytes;
 use quorate_api::internal::sums;
 use quorate_api::{Failure, Message, Operation, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Change;
 use quorate_strategies::handoff::Kept;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -148,11 +150,8 @@ impl Coordinator {
         }
     }
 
-    pub fn client(&mut self, ctx: &mut StepContext, tag: ClientTag, mut request: Request) {
+    pub fn client(&mut self, ctx: &mut StepContext, tag: ClientTag, request: Request) {
         let kind = Kind::of(&request.operation);
-        if let Some(by) = sums::amount(&request.operation) {
-            request.operation = Operation::Increment(by);
-        }
         if let Err(failure) = self.admit(ctx, tag, kind, request) {
             conclude(ctx, tag, kind, Reply::Failed(failure));
         }
@@ -166,6 +165,10 @@ impl Coordinator {
         mut request: Request,
     ) -> Result<(), Failure> {
         let protocol = ctx.protocol_of(&request.key);
+        let kept_expiry = guard::pass(ctx, protocol, &mut request)?;
+        if let Some(by) = sums::amount(&request.operation) {
+            request.operation = Operation::Increment(by);
+        }
         if tag != crate::step_context::OWN_TAG {
             request::check(ctx, protocol, &request)?;
             if !matches!(kind, Kind::Scan) {
@@ -201,13 +204,16 @@ impl Coordinator {
                     Operation::GetNewest => Action::GetVersioned,
                     Operation::Atomic(atomic) => Action::Atomic(atomic),
                     Operation::Increment(by) if matches!(kind, Kind::Sum) => Action::Sum(by),
-                    other => request::change(ctx, other).map_or(Action::Get, Action::Change),
+                    other => {
+                        request::change(ctx, other, kept_expiry).map_or(Action::Get, Action::Change)
+                    }
                 };
                 let proposal = Proposal::new(ctx, asked, action, context)?;
                 Pending::Proposal(proposal.admit(ctx, &mut self.admission)?)
             }
             (operation, KeyProtocol::Quorum(_)) => {
-                return self.admit_for_key(ctx, asked, operation, context);
+                let change = request::change(ctx, operation, kept_expiry);
+                return self.admit_for_key(ctx, asked, change, context);
             }
         };
         self.begin(ctx, pending);
@@ -227,10 +233,9 @@ impl Coordinator {
         &mut self,
         ctx: &mut StepContext,
         asked: ClientRequest,
-        operation: Operation,
+        change: Option<Change>,
         context: Option<Bytes>,
     ) -> Result<(), Failure> {
-        let change = request::change(ctx, operation);
         let pending = match change {
             None => {
                 let read = Read::new(ctx, asked, Purpose::Reply)?;

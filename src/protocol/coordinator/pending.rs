@@ -69,6 +69,7 @@ pub(super) enum Kind {
 impl Kind {
     pub fn of(operation: &Operation) -> Kind {
         match operation {
+            Operation::Guarded(guarded) => Kind::of(&guarded.operation),
             _ if sums::amount(operation).is_some() => Kind::Sum,
             Operation::Get => Kind::Get,
             Operation::GetNewest => Kind::GetNewest,

@@ -79,6 +79,10 @@ pub fn sets_expiry(operation: &Operation, has_default: bool) -> bool {
     match operation {
         Operation::Put { ttl_ms, .. } => has_default || ttl_ms.is_some(),
         Operation::Increment(_) => has_default,
+        Operation::Guarded(it) => match it.kept_expiry {
+            Some(kept) => kept.is_some(),
+            None => sets_expiry(&it.operation, has_default),
+        },
         Operation::Restore(record) => crate::acceptor::expires_at_ms(record).is_some(),
         Operation::Atomic(atomic) => match atomic.update {
             Update::Put { expiry, .. } | Update::Expire(expiry) => {
@@ -146,16 +150,22 @@ fn at_most(what: &str, length: usize, limit: usize) -> Result<(), Failure> {
 
 /// The change that an operation makes, or None for a get. The coordinator turns the time to live
 /// into the time of expiry, so all replicas store the same one.
-pub fn change(ctx: &StepContext, operation: Operation) -> Option<Change> {
+pub fn change(
+    ctx: &StepContext,
+    operation: Operation,
+    kept_expiry: Option<Option<u64>>,
+) -> Option<Change> {
     match operation {
         Operation::Get
         | Operation::GetNewest
         | Operation::Scan(_)
         | Operation::Restore(_)
-        | Operation::Atomic(_) => None,
+        | Operation::Atomic(_)
+        | Operation::Guarded(_) => None,
         Operation::Set(change) => Some(Change::Set(change)),
         Operation::Put { value, content_type, flags, ttl_ms } => {
-            let expires_at_ms = ttl_ms.map(|ttl_ms| ctx.wall_ms().saturating_add(ttl_ms));
+            let after_ttl = || ttl_ms.map(|ttl_ms| ctx.wall_ms().saturating_add(ttl_ms));
+            let expires_at_ms = kept_expiry.unwrap_or_else(after_ttl);
             Some(Change::Put(Payload { value, content_type, flags, expires_at_ms }))
         }
         Operation::Delete => Some(Change::Delete),

@@ -112,7 +112,7 @@ pub(super) fn of_ask(ask: &Ask) -> Rule {
 
 /// The role that a request needs, and a prefix of every key that it can touch.
 pub(super) fn of_request(request: &Request) -> (Role, &[u8]) {
-    let role = match &request.operation {
+    let role = match request.operation.unguarded() {
         // The request's key only says where the page starts.
         Operation::Scan(scan) => return (Role::Read, &scan.prefix),
         Operation::Get | Operation::GetNewest => Role::Read,
@@ -126,6 +126,8 @@ pub(super) fn of_request(request: &Request) -> (Role, &[u8]) {
         | Operation::Atomic(_) => Role::Write,
         // A record can claim any version.
         Operation::Restore(_) => Role::Admin,
+        // Nothing puts a guard into another.
+        Operation::Guarded(_) => Role::Admin,
     };
     (role, &request.key)
 }

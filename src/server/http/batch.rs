@@ -1,9 +1,10 @@
 //! `POST /v1/batch`: requests for several keys, each with its own outcome.
 
 use super::error::Problem;
-use super::request::{Query, level, parse, read, serve, unexpected};
+use super::request::{Query, level, parse, read, serve, unexpected, version};
 use super::response::Written;
 use super::value::{self, Found};
+use super::writes::{Unconditional, guarded};
 use crate::calls::Call;
 use crate::handle::NodeHandle;
 use axum::body::Body;
@@ -14,6 +15,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use futures_util::StreamExt;
+use quorate_api::guard::Writes;
 use quorate_api::internal::sums;
 use quorate_api::{Operation, Reply, Request, token, ttl};
 use quorate_strategies::conflict::Answer;
@@ -59,6 +61,7 @@ struct Item<'a> {
     #[serde(borrow)]
     ttl: Option<&'a RawValue>,
     version: Option<String>,
+    if_version: Option<String>,
     by: Option<i64>,
 }
 
@@ -67,6 +70,7 @@ fn null_is_a_value<'a, D: Deserializer<'a>>(from: D) -> Result<Option<&'a RawVal
 }
 
 pub async fn post(
+    _: Unconditional,
     State(node): State<Arc<NodeHandle>>,
     Extension(call): Extension<Arc<Call>>,
     uri: Uri,
@@ -140,9 +144,15 @@ impl Item<'_> {
             (None, Some(key)) => decode("key_base64", &key)?,
             _ => return Err(Problem::bad_request("expected either `key` or `key_base64`")),
         };
-        let context = self.version.as_deref().map(token::decode).transpose();
-        let context = context.map_err(|error| Problem::bad_request(error.to_string()))?;
-        Ok(Request { key, operation, level: None, context, timeout_ms: None, sloppy: None })
+        let context = self.version.map(|text| version("version", &text)).transpose()?;
+        let request =
+            Request { key, operation, level: None, context, timeout_ms: None, sloppy: None };
+        let Some(text) = self.if_version else { return Ok(request) };
+        if request.operation.is_read() || request.context.is_some() {
+            let why = "found `if_version`; allowed: on a write without `version`";
+            return Err(Problem::bad_request(why));
+        }
+        Ok(guarded(request, Writes::Conditional, Some(version("if_version", &text)?)))
     }
 
     fn operation(&self) -> Result<Operation, Problem> {

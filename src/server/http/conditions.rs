@@ -1,9 +1,10 @@
 //! `If-Match`, `If-None-Match` and the weights of `Accept`, as in RFC 9110.
 
 use super::error::Problem;
+use super::request::version;
 use axum::http::{HeaderMap, HeaderName, header};
 use bytes::Bytes;
-use quorate_api::token;
+use quorate_api::{Failure, token};
 use quorate_strategies::conflict::Answer;
 
 /// The value of `If-Match` or `If-None-Match`.
@@ -41,12 +42,19 @@ impl Tags {
     /// The version that a write has seen. None: only a read can tell which one is meant.
     pub fn version(&self) -> Result<Option<Bytes>, Problem> {
         match self {
-            Tags::List(tags) if tags.len() <= 1 => token::decode(&tags.concat())
-                .map(Some)
-                .map_err(|error| Problem::bad_request(format!("`If-Match`: {error}"))),
+            Tags::List(tags) if tags.len() <= 1 => version("If-Match", &tags.concat()).map(Some),
             _ => Ok(None),
         }
     }
+}
+
+/// Evaluates the conditions of a read. True: the client has this version already.
+pub fn is_cached(headers: &HeaderMap, answer: &Answer) -> Result<bool, Failure> {
+    let matches = |name| Tags::of(headers, name).map(|tags| tags.matches(answer));
+    if matches(header::IF_MATCH) == Some(false) {
+        return Err(Failure::OtherVersion { context: answer.context.clone() });
+    }
+    Ok(matches(header::IF_NONE_MATCH) == Some(true))
 }
 
 /// The weight that `Accept` gives to exactly this media type.

@@ -2,6 +2,7 @@
 
 use super::error::Problem;
 use super::request::{parse, read};
+use super::writes::Unconditional;
 use crate::calls::Call;
 use crate::handle::NodeHandle;
 use axum::Json;
@@ -22,6 +23,7 @@ pub async fn list(State(node): State<Arc<NodeHandle>>) -> Json<Value> {
 }
 
 pub async fn create(
+    _: Unconditional,
     State(node): State<Arc<NodeHandle>>,
     Extension(call): Extension<Arc<Call>>,
     body: Body,
@@ -35,6 +37,7 @@ pub async fn create(
 }
 
 pub async fn alter(
+    _: Unconditional,
     State(node): State<Arc<NodeHandle>>,
     Extension(call): Extension<Arc<Call>>,
     name: Result<Path<String>, PathRejection>,
@@ -45,6 +48,7 @@ pub async fn alter(
 }
 
 pub async fn remove(
+    _: Unconditional,
     State(node): State<Arc<NodeHandle>>,
     Extension(call): Extension<Arc<Call>>,
     name: Result<Path<String>, PathRejection>,

@@ -56,6 +56,7 @@ mod response;
 mod scan;
 mod sets;
 mod value;
+mod writes;
 
 use super::access::rules::{self, Rule};
 use super::budget::{SMALL_BYTES, tie, tie_header};

@@ -57,6 +57,7 @@ paths:
       summary: Write a key
       parameters:
         - &w {$ref: "#/components/parameters/W"}
+        - &context {$ref: "#/components/parameters/Context"}
         - {name: ttl, in: query, schema: &ttl {$ref: "#/components/schemas/Ttl"}}
         - {name: raw, in: query, description: Store a JSON body as it is., schema: {type: boolean}}
       requestBody:
@@ -79,7 +80,7 @@ paths:
     delete:
       operationId: delete
       summary: Delete a key
-      parameters: [*w]
+      parameters: [*w, *context]
       responses:
         "204": {description: Deleted., headers: *etag}
         4XX: *rejected
@@ -89,7 +90,7 @@ paths:
     post:
       operationId: increment
       summary: Add to a counter or to a linearizable number
-      parameters: [*key, *w, *consistency, *sloppy, *if-match, *if-none-match]
+      parameters: [*key, *w, *consistency, *sloppy, *context, *if-match, *if-none-match]
       requestBody:
         required: true
         content:
@@ -191,11 +192,11 @@ paths:
         5XX: *failed
 
   /v1/sets/{key}:
-    parameters: [*key, *consistency, *sloppy]
+    parameters: [*key, *consistency, *sloppy, *if-match]
     get:
       operationId: getSet
       summary: Read a set
-      parameters: [*r]
+      parameters: [*r, *if-none-match]
       responses:
         "200":
           description: The sorted elements.
@@ -207,12 +208,13 @@ paths:
                 properties:
                   elements: &strings {type: array, items: {type: string}}
                   version: *version
+        "304": {description: The version is one of those in If-None-Match.}
         4XX: *rejected
         5XX: *failed
     post:
       operationId: changeSet
       summary: Add and remove elements
-      parameters: [*w]
+      parameters: [*w, *context]
       requestBody:
         required: true
         content:
@@ -476,15 +478,26 @@ components:
       in: query
       description: Count fallback replicas in place of owners that are down.
       schema: {type: boolean}
+    Context:
+      name: version
+      in: query
+      description: >-
+        The version that the write has seen. Under lww it only orders the write, which may replace a
+        newer one. It cannot be combined with If-Match or If-None-Match.
+      schema: {type: string}
     IfMatch:
       name: If-Match
       in: header
-      description: The version that the client has seen. A condition only for reads and linearizable keys.
+      description: >-
+        A condition for reads and linearizable keys. A key that keeps concurrent writes takes a
+        single version, and keeps the writes that it does not cover. Any other write gets 400.
       schema: {type: string}
     IfNoneMatch:
       name: If-None-Match
       in: header
-      description: For reads, cached versions. For writes to a linearizable key, * requires that it has no value.
+      description: >-
+        For reads, cached versions. For writes to a linearizable key, * requires that it has no
+        value. Any other write gets 400.
       schema: {type: string}
 
   responses:
@@ -567,6 +580,11 @@ components:
         content_type: {type: string}
         ttl: *ttl
         version: *version
+        if_version:
+          type: string
+          description: >-
+            The key must have this version, or no value if it is empty. Keys that are not
+            linearizable refuse it.
         by: {type: integer, format: int64}
     Strategy:
       type: [string, object, "null"]

@@ -1,17 +1,18 @@
 //! Turns HTTP requests into requests to the node.
 
-use super::conditions::{Tags, weight};
+use super::conditions::{is_cached, weight};
 use super::error::Problem;
-use super::response::{self, Form, Written};
+use super::response::{self, Form};
+use super::writes::write;
 use crate::calls::Call;
 use crate::handle::NodeHandle;
 use axum::body::{Body, HttpBody};
 use axum::extract::{Extension, State};
-use axum::http::{HeaderMap, StatusCode, Uri, header};
+use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use quorate_api::internal::sums;
-use quorate_api::{Failure, Level, Operation, Reply, Request, ttl};
+use quorate_api::{Level, Operation, Reply, Request, token, ttl};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
@@ -24,10 +25,6 @@ const JSON: &str = "application/json";
 const PUT_BODY: &str = "{\"value\": \"text\"} with an optional \"ttl\" in seconds; \
     with `?raw` or another Content-Type, any body is stored as it is";
 const INCREMENT_BODY: &str = "{\"by\": 1}";
-/// A client that sends this header expects that a write can be refused.
-const NO_CONDITIONS: &str = "`If-None-Match` is a condition, which only linearizable keys know, \
-    and it must be `*`; the configuration names such keys under `replication.linearizable`; for \
-    others send the token of an earlier answer as `If-Match` to say what the write has seen";
 
 /// A character of JSON text may take six bytes (`\u0000`), and there are braces and field names.
 const JSON_OVERHEAD: usize = 6;
@@ -44,21 +41,14 @@ pub async fn get(
     let query = Query::parse(&uri, &["r", "sloppy", "raw", "json", "siblings"])?;
     let operation = if query.newest { Operation::GetNewest } else { Operation::Get };
     let form = form(&query, &headers);
-    let request =
-        request(&node, &uri, &headers, operation, (level(&headers, query.r)?, query.sloppy))?;
+    let request = request(&uri, &headers, operation, query)?;
     let answer = match serve(&node, request, &call).await? {
         Reply::Read(answer) => answer,
         _ => return Err(unexpected()),
     };
     // Conditions apply only where the response would be a success.
-    if answer.values.len() == 1 {
-        let matches = |name| Tags::of(&headers, name).map(|tags| tags.matches(&answer));
-        if matches(header::IF_MATCH) == Some(false) {
-            return Err(Failure::OtherVersion { context: answer.context }.into());
-        }
-        if matches(header::IF_NONE_MATCH) == Some(true) {
-            return Ok(response::not_modified(&answer.context));
-        }
+    if answer.values.len() == 1 && is_cached(&headers, &answer)? {
+        return Ok(response::not_modified(&answer.context));
     }
     let sizes = answer.values.iter().map(|it| it.payload.value.len() + it.version.0.len());
     let most = JSON_OVERHEAD * (sizes.sum::<usize>() + answer.context.len());
@@ -106,18 +96,13 @@ pub async fn delete(
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
-    let query = Query::parse(&uri, &["w", "sloppy"])?;
+    let query = Query::parse(&uri, &["w", "sloppy", "version"])?;
     let limit = node.config.cluster.limits.value_bytes.max(1024);
     if !body.is_end_stream() && names_a_version(&read(&node, body, limit, limit).await?) {
-        return Err(Problem::bad_request("found a version in the body; allowed: as `If-Match`"));
+        let why = "found a version in the body; allowed: as `If-Match` or `?version=`";
+        return Err(Problem::bad_request(why));
     }
-    let request = request(
-        &node,
-        &uri,
-        &headers,
-        Operation::Delete,
-        (level(&headers, query.w)?, query.sloppy),
-    )?;
+    let request = request(&uri, &headers, Operation::Delete, query)?;
     Ok(response::deleted(&write(&node, request, &headers, &call).await?.context))
 }
 
@@ -140,41 +125,6 @@ pub async fn increment(
 ) -> Result<Response, Problem> {
     let request = increment_request(&node, &uri, &headers, body).await?;
     Ok(write(&node, request, &headers, &call).await?.into_response())
-}
-
-async fn write(
-    node: &NodeHandle,
-    request: Request,
-    headers: &HeaderMap,
-    call: &Call,
-) -> Result<Written, Problem> {
-    let reply = match Tags::of(headers, header::IF_MATCH) {
-        Some(tags) if tags.version()?.is_none() => write_if(node, request, &tags, call).await?,
-        _ => serve(node, request, call).await?,
-    };
-    Written::of(reply).ok_or_else(unexpected)
-}
-
-/// Reads the key, and writes on top of its version if that matches. A linearizable key that has
-/// changed in between is read again, until the call's deadline.
-async fn write_if(
-    node: &NodeHandle,
-    write: Request,
-    tags: &Tags,
-    call: &Call,
-) -> Result<Reply, Problem> {
-    loop {
-        let read = Request { operation: Operation::Get, level: None, ..write.clone() };
-        let context = match serve(node, read, call).await? {
-            Reply::Read(answer) if tags.matches(&answer) => Some(answer.context),
-            Reply::Read(it) => return Err(Failure::OtherVersion { context: it.context }.into()),
-            _ => return Err(unexpected()),
-        };
-        match serve(node, Request { context, ..write.clone() }, call).await {
-            Err(problem) if problem.status() == StatusCode::PRECONDITION_FAILED => {}
-            result => return result,
-        }
-    }
 }
 
 /// Never returns `Reply::Failed`.
@@ -209,8 +159,7 @@ async fn put_request(
     headers: &HeaderMap,
     body: Body,
 ) -> Result<Request, Problem> {
-    let query = Query::parse(uri, &["w", "sloppy", "ttl", "raw"])?;
-    let level = level(headers, query.w)?;
+    let query = Query::parse(uri, &["w", "sloppy", "ttl", "raw", "version"])?;
     if headers.get_all(header::CONTENT_ENCODING).iter().any(|it| it != "identity") {
         let why = "`Content-Encoding` is not stored, so readers could not decode the value; send \
                    it plain, or with a type such as `Content-Type: application/gzip`";
@@ -248,7 +197,7 @@ async fn put_request(
         return Err(value_too_large(limit));
     }
     let operation = Operation::Put { value, content_type, flags: 0, ttl_ms };
-    request(node, uri, headers, operation, (level, query.sloppy))
+    request(uri, headers, operation, query)
 }
 
 async fn increment_request(
@@ -257,43 +206,26 @@ async fn increment_request(
     headers: &HeaderMap,
     body: Body,
 ) -> Result<Request, Problem> {
-    let query = Query::parse(uri, &["w", "sloppy"])?;
-    let level = level(headers, query.w)?;
+    let query = Query::parse(uri, &["w", "sloppy", "version"])?;
     let IncrementBody { by } = parse(&read(node, body, 1024, 1024).await?, INCREMENT_BODY)?;
-    request(node, uri, headers, sums::operation(by), (level, query.sloppy))
+    request(uri, headers, sums::operation(by), query)
 }
 
+/// The request for the key of a path. Its context is the query's `version`.
 pub fn request(
-    node: &NodeHandle,
     uri: &Uri,
     headers: &HeaderMap,
     operation: Operation,
-    (level, sloppy): (Option<Level>, Option<bool>),
+    query: Query,
 ) -> Result<Request, Problem> {
-    let key = key(uri)?;
-    let mut context = Tags::of(headers, header::IF_MATCH).map_or(Ok(None), |it| it.version())?;
-    if operation == Operation::Delete && context.as_ref().is_some_and(Bytes::is_empty) {
-        // For a linearizable key the header is a condition, which must not be dropped.
-        if node.is_linearizable(&key) {
-            let why = "`If-Match` is empty; allowed: a version, or no such header";
-            return Err(Problem::bad_request(why));
-        }
-        context = None;
-    }
-    if !operation.is_read() && headers.contains_key(header::IF_UNMODIFIED_SINCE) {
-        return Err(Problem::bad_request("found `If-Unmodified-Since`; allowed: `If-Match`"));
-    }
-    if let Some(given) = headers.get(header::IF_NONE_MATCH).filter(|_| !operation.is_read()) {
-        if given != "*" || !node.is_linearizable(&key) {
-            return Err(Problem::bad_request(NO_CONDITIONS));
-        }
-        if headers.contains_key(header::IF_MATCH) {
-            return Err(Problem::bad_request("found `If-Match` and `If-None-Match`; allowed: one"));
-        }
-        // The token of a key that has no value.
-        context = Some(Bytes::new());
-    }
+    let level = level(headers, if operation.is_read() { query.r } else { query.w })?;
+    let (key, context, sloppy) = (key(uri)?, query.version, query.sloppy);
     Ok(Request { key, operation, level, context, timeout_ms: None, sloppy })
+}
+
+/// The token in a field or parameter of this name.
+pub fn version(name: &str, text: &str) -> Result<Bytes, Problem> {
+    token::decode(text).map_err(|error| Problem::bad_request(format!("`{name}`: {error}")))
 }
 
 /// Parses a JSON object. A list is refused, which serde would accept in its place.
@@ -388,6 +320,7 @@ pub struct Query {
     pub r: Option<String>,
     pub w: Option<String>,
     pub sloppy: Option<bool>,
+    pub version: Option<Bytes>,
     ttl_ms: Option<u64>,
     raw: bool,
     json: bool,
@@ -423,6 +356,7 @@ impl Query {
                     let message = format!("`siblings` is `{value}`; allowed: all or newest");
                     return Err(Problem::bad_request(message));
                 }
+                "version" => query.version = Some(version(name, value)?),
                 "raw" => query.raw = value != "false",
                 "json" => query.json = value != "false",
                 _ => query.ttl_ms = Some(ttl::parse(value)?),

@@ -2,6 +2,7 @@
 
 use super::error::Problem;
 use super::request::{key, level, percent_decode, read, serve};
+use super::writes::Unconditional;
 use crate::calls::Call;
 use crate::handle::NodeHandle;
 use axum::body::Body;
@@ -38,6 +39,7 @@ pub async fn page(
 }
 
 pub async fn restore(
+    _: Unconditional,
     State(node): State<Arc<NodeHandle>>,
     Extension(call): Extension<Arc<Call>>,
     uri: Uri,

@@ -1,8 +1,10 @@
 //! `GET` and `POST /v1/sets/{key}`.
 
+use super::conditions::is_cached;
 use super::error::Problem;
-use super::request::{Query, level, parse, read, request, serve, unexpected};
-use super::response::Written;
+use super::request::{Query, parse, read, request, serve, unexpected};
+use super::response::not_modified;
+use super::writes::write;
 use crate::calls::Call;
 use crate::handle::NodeHandle;
 use axum::body::Body;
@@ -32,8 +34,7 @@ pub async fn get(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let query = Query::parse(&uri, &["r", "sloppy"])?;
-    let options = (level(&headers, query.r)?, query.sloppy);
-    let request = request(&node, &uri, &headers, Operation::Get, options)?;
+    let request = request(&uri, &headers, Operation::Get, query)?;
     let answer = match serve(&node, request, &call).await? {
         Reply::Read(answer) => answer,
         _ => return Err(unexpected()),
@@ -41,6 +42,9 @@ pub async fn get(
     let no_set = || Failure::Invalid("the key holds a value that is not a set".into());
     let (elements, version) =
         (answer.elements().ok_or_else(no_set)?, token::encode(&answer.context));
+    if !answer.values.is_empty() && is_cached(&headers, &answer)? {
+        return Ok(not_modified(&answer.context));
+    }
     let body = json!({ "elements": elements, "version": version }).to_string();
     let headers = [
         (header::CONTENT_TYPE, "application/json".into()),
@@ -56,18 +60,12 @@ pub async fn post(
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
-    let query = Query::parse(&uri, &["w", "sloppy"])?;
-    let options = (level(&headers, query.w)?, query.sloppy);
+    let mut query = Query::parse(&uri, &["w", "sloppy", "version"])?;
     let limit = node.config.cluster.limits.value_bytes + (64 << 10);
     let ChangeBody { add, remove, version } = parse(&read(&node, body, limit, limit).await?, BODY)?;
-    let operation = Operation::Set(SetChange { add, remove });
-    let mut request = request(&node, &uri, &headers, operation, options)?;
-    let version = version.map(|it| token::decode(&it)).transpose();
-    let version = version.map_err(|error| Problem::bad_request(error.to_string()))?;
-    if headers.contains_key(header::IF_MATCH) && (version.is_some() || request.context.is_none()) {
-        return Err(Problem::bad_request("allowed: one version, as `If-Match` or in the body"));
+    if let Some(text) = version {
+        query.version = Some(super::request::version("version", &text)?);
     }
-    request.context = version.or(request.context);
-    let written = Written::of(serve(&node, request, &call).await?);
-    Ok(written.ok_or_else(unexpected)?.into_response())
+    let request = request(&uri, &headers, Operation::Set(SetChange { add, remove }), query)?;
+    Ok(write(&node, request, &headers, &call).await?.into_response())
 }

@@ -159,6 +159,7 @@ impl ClientRequest {
             Operation::Delete => "delete",
             Operation::Scan(_) => "scan",
             Operation::Atomic(_) => "atomic",
+            Operation::Guarded(_) => "guarded",
             Operation::Restore(_) if self.operation == super::rollback() => "rollback",
             Operation::Restore(_) => "restore",
             Operation::Increment(_) => "add",
@@ -169,7 +170,9 @@ impl ClientRequest {
     pub(crate) fn arguments(&self) -> String {
         let key = Quoted(&self.key);
         match &self.operation {
-            Operation::Get | Operation::GetNewest | Operation::Delete => key.to_string(),
+            Operation::Get | Operation::GetNewest | Operation::Delete | Operation::Guarded(_) => {
+                key.to_string()
+            }
             Operation::Set(change) => {
                 let all = change.add.iter().chain(&change.remove);
                 all.fold(key.to_string(), |line, it| format!("{line} {}", Quoted(it.as_bytes())))

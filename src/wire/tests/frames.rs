@@ -151,3 +151,23 @@ fn every_atomic_operation_comes_back() {
     let frame = receive(&batch(Kind::Requests, &7u64, &all), 100).unwrap().remove(0);
     assert_eq!(open::<u64, Operation>(frame), Ok((7, all)));
 }
+
+#[test]
+fn a_guard_comes_back_but_not_within_another() {
+    use quorate_api::Operation;
+    use quorate_api::guard::{Guarded, Writes};
+    let sent = |all: &[Operation]| {
+        open::<u64, Operation>(receive(&batch(Kind::Requests, &7u64, all), 100).unwrap().remove(0))
+    };
+    let put =
+        Operation::Put { value: "a".into(), content_type: "b".into(), flags: 1, ttl_ms: None };
+    let all = vec![
+        Operation::Get.needing(Writes::Ordered),
+        Operation::Delete.needing(Writes::Conditional),
+        Guarded { needs: Writes::Lossless, kept_expiry: Some(Some(9)), operation: put }.into(),
+    ];
+    assert_eq!(sent(&all), Ok((7, all.clone())));
+    for inner in [all[0].clone(), Operation::scan(1)] {
+        assert!(sent(&[inner.needing(Writes::Lossless)]).is_err());
+    }
+}

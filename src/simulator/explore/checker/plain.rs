@@ -48,6 +48,7 @@ impl PlainHistory {
             api::Operation::Scan(_) | api::Operation::Restore(_) => {
                 unreachable!("a scan is checked as gets, and a restore by the full model")
             }
+            api::Operation::Guarded(_) => unreachable!("no scenario has a guard"),
             api::Operation::Delete => Value::NOTHING,
         };
         // An unknown version matches no value. An empty version means that the key has no value.
