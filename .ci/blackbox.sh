@@ -24,5 +24,8 @@ if [ $code != 1 ]; then
 fi
 rm -rf "$OUT/level-one"
 
-printf '\nThey did. Linearizable keys must pass:\n'
+printf '\nThey did. Conditional writes that race must be refused or right:\n'
+"$OUT/blackbox" -quorate "$QUORATE" -out "$OUT" -races
+
+printf '\nLinearizable keys must pass:\n'
 exec "$OUT/blackbox" -quorate "$QUORATE" -out "$OUT" "$@"

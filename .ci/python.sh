@@ -36,6 +36,7 @@ build() {
 with_linters
 with_pip "$work/env" "$dist"/*.whl pandas==3.1.1 pytest==9.2.0 pytest-xdist==3.9.0
 plain=$(find "$dist" -name "quorate-*" ! -name "*.whl")
+go build -C tests/blackbox -o "$work/blackbox" .
 cd "$work"
 export PATH=$work/env/bin:/usr/bin:/bin PLAIN_QUORATE=$plain PYTHONPYCACHEPREFIX=$work/cache
 unset PYTHONPATH
@@ -50,3 +51,5 @@ PYTHONPATH=$(echo "$work"/env/lib/python*/site-packages) "$lint/python" -m mypy.
   --allowlist "$root/python/tests/stubs.txt" quorate._native quorate.client._native
 # Tests of real clusters mostly wait.
 pytest --quiet -p no:cacheprovider --numprocesses 3 --basetemp "$work/tests" "$root/python/tests"
+# Whether Porcupine accepts what concurrent calls of `update` return.
+./blackbox -quorate "$plain" -out "$dist/../blackbox" -races -python env/bin/python

@@ -60,7 +60,7 @@ func check(ctx context.Context, keys map[string][]operation, timeout time.Durati
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		result, start := porcupine.Unknown, time.Now()
 		if ctx.Err() == nil {
-			result = porcupine.CheckOperationsTimeout(model, forChecker(keys[key]), timeout)
+			result = porcupine.CheckOperationsTimeout(modelOf(key), forChecker(keys[key]), timeout)
 		}
 		v.slowest = max(v.slowest, time.Since(start))
 		if result == porcupine.Illegal {

@@ -86,6 +86,7 @@ func (c *cluster) file(n *node) object {
 			"keyspaces": []object{
 				{"name": "lin", "prefix": linearizablePrefix, "linearizable": true},
 				{"name": "one", "prefix": levelOnePrefix, "r": "one", "w": "one"},
+				{"name": "vc", "prefix": siblingsPrefix, "conflict": "vector_clock"},
 			},
 		},
 	}

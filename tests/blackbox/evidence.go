@@ -29,6 +29,7 @@ func writeLines[T any](path string, items []T) error {
 // draw saves Porcupine's page for one key, and returns its path. Below the operations it shows
 // the writes that were not done, and the faults of that time.
 func draw(folder string, ofKey []operation, episodes []episode, timeout time.Duration) (string, error) {
+	model := modelOf(ofKey[0].Request.Key)
 	_, info := porcupine.CheckOperationsVerbose(model, forChecker(ofKey), timeout)
 	var notes []porcupine.Annotation
 	for _, it := range ofKey {

@@ -13,13 +13,17 @@ type object = map[string]any
 
 func grpcRequest(q request) object {
 	message := object{"key": []byte(q.Key)}
+	suffix := ""
+	if q.If.Form == explicit {
+		suffix = "_if"
+	}
 	switch q.Kind {
 	case get:
 		message["get"] = object{}
 	case put, putIf:
-		message["put"] = object{"value": []byte(q.Value)}
+		message["put"+suffix] = object{"value": []byte(q.Value)}
 	case remove, removeIf:
-		message["delete"] = object{}
+		message["delete"+suffix] = object{}
 	case increment:
 		message["increment"] = object{"by": q.By}
 	}

@@ -39,7 +39,11 @@ func (c *httpClient) send(ctx context.Context, q request) reply {
 	if err != nil {
 		return failed(undocumented, err)
 	}
-	if q.If.Version != "" {
+	if q.If.Form == anyVersion {
+		message.Header.Set("If-Match", "*")
+	} else if q.If.Form == listed {
+		message.Header.Set("If-Match", `"AAAA", "`+q.If.Version+`"`)
+	} else if q.If.Version != "" {
 		message.Header.Set("If-Match", `"`+q.If.Version+`"`)
 	} else if q.Kind == putIf || q.Kind == removeIf {
 		message.Header.Set("If-None-Match", "*")
@@ -68,6 +72,9 @@ func classifyHTTP(k kind, status int, etag string, body []byte) reply {
 	case status == http.StatusNotFound && k == get:
 		return absent()
 	}
+	if values := siblingsIn(body); status == http.StatusMultipleChoices && k == get && len(values) > 1 {
+		return found(joined(values), version)
+	}
 	var problem struct{ Outcome string }
 	detail := fmt.Sprintf("%d %s", status, body)
 	if status < http.StatusBadRequest || json.Unmarshal(body, &problem) != nil {
@@ -82,4 +89,15 @@ func classifyHTTP(k kind, status int, etag string, body []byte) reply {
 		return reply{Outcome: mismatch}
 	}
 	return failed(notDone, detail)
+}
+
+func siblingsIn(body []byte) (values []string) {
+	var answer struct{ Siblings []struct{ Value string } }
+	if json.Unmarshal(body, &answer) != nil {
+		return nil
+	}
+	for _, it := range answer.Siblings {
+		values = append(values, it.Value)
+	}
+	return values
 }

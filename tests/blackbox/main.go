@@ -25,10 +25,10 @@ const (
 )
 
 type options struct {
-	binary, out            string
+	binary, out, python    string
 	seed                   uint64
 	duration, checkTimeout time.Duration
-	levelOne               bool
+	levelOne, races        bool
 	faults                 []fault
 }
 
@@ -59,6 +59,8 @@ func parseOptions() (o options, err error) {
 	flag.DurationVar(&o.duration, "duration", time.Minute, "the least time under load")
 	flag.DurationVar(&o.checkTimeout, "check-timeout", time.Minute, "the checker's time for one key")
 	flag.BoolVar(&o.levelOne, "level-one", false, "check keys at level one, which must fail")
+	flag.BoolVar(&o.races, "races", false, "race conditional writes on all kinds of key, without faults")
+	flag.StringVar(&o.python, "python", "", "with -races: an `interpreter` whose client races too")
 	list := flag.String("faults", faultNames(), "the `kinds` of fault")
 	flag.Parse()
 	if flag.NArg() > 0 {
@@ -66,6 +68,9 @@ func parseOptions() (o options, err error) {
 	}
 	if o.duration <= 0 || o.checkTimeout <= 0 {
 		return o, errors.New("-duration and -check-timeout must be above 0")
+	}
+	if o.python != "" && !o.races {
+		return o, errors.New("-python needs -races")
 	}
 	if o.seed == 0 {
 		o.seed = 1 + rand.Uint64N(1e9)

@@ -19,6 +19,8 @@ type register struct {
 // in every linearization, so a version that is still unrevealed equals none of them.
 func (r register) meets(c condition) bool {
 	switch {
+	case c.Form == anyVersion:
+		return r.present
 	case c.Version != "":
 		return r.version == c.Version
 	case c.Value != "":
@@ -33,12 +35,17 @@ func (r register) step(q request, a reply) (bool, register) {
 	if (q.Kind == putIf || q.Kind == removeIf) && !r.meets(q.If) {
 		return a.Outcome != done, r
 	}
+	if q.Kind == update && a.Replaced != r.value {
+		return a.Outcome != done, r
+	}
 	if a.Outcome == mismatch || a.Found != nil && *a.Found != r.present {
 		return false, r
 	}
 	next := r
 	switch q.Kind {
-	case put, putIf:
+	case take:
+		return a.Value == nil || *a.Value == r.value, register{}
+	case put, putIf, update:
 		next = register{present: true, value: q.Value}
 	case remove, removeIf:
 		next = register{}

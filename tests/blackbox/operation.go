@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -16,12 +17,29 @@ const (
 	putIf     kind = "put-if"
 	removeIf  kind = "delete-if"
 	increment kind = "increment"
+	// A delete that returns the value.
+	take kind = "take"
+	// A put whose reply says what its client had read.
+	update kind = "update"
+)
+
+// How a condition on a version is sent, if not in the plainest way.
+type form string
+
+const (
+	// Among other versions.
+	listed form = "listed"
+	// Any version will do.
+	anyVersion form = "any"
+	// In the operation of gRPC that only linearizable keys accept.
+	explicit form = "explicit"
 )
 
 // A condition names a version or a value. If it names neither, the key must be absent.
 type condition struct {
 	Version string `json:"version,omitempty"`
 	Value   string `json:"value,omitempty"`
+	Form    form   `json:"form,omitempty"`
 }
 
 type request struct {
@@ -51,8 +69,10 @@ type reply struct {
 	Outcome outcome `json:"outcome"`
 	// Whether a get or a delete found a value.
 	Found *bool `json:"found,omitempty"`
-	// What a get read, or the sum of an increment.
+	// What a get or a take read, or the sum of an increment.
 	Value *string `json:"value,omitempty"`
+	// The values from which an update made its own.
+	Replaced string `json:"replaced,omitempty"`
 	// Of the value that was read or written, in the form that HTTP uses.
 	Version string `json:"version,omitempty"`
 	// For people; no decision depends on it.
@@ -83,6 +103,8 @@ func describe(q request, r reply) string {
 	switch q.Kind {
 	case put, putIf:
 		text += " " + q.Value
+	case update:
+		text += " " + r.Replaced + " to " + q.Value
 	case increment:
 		text += fmt.Sprint(" by ", q.By)
 	}
@@ -90,7 +112,7 @@ func describe(q request, r reply) string {
 		if q.If == (condition{}) {
 			text += " (absent)"
 		} else {
-			text += " (" + q.If.Version + q.If.Value + ")"
+			text += " (" + cmp.Or(q.If.Version, q.If.Value) + ")"
 		}
 	}
 	switch {

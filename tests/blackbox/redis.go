@@ -45,6 +45,8 @@ func (c redisClient) send(ctx context.Context, q request) reply {
 		}
 	case remove:
 		command = []any{"DEL", q.Key}
+	case take:
+		command = []any{"GETDEL", q.Key}
 	case removeIf:
 		command = []any{"DELIFEQ", q.Key, q.If.Value}
 	case increment:
@@ -62,9 +64,9 @@ func classifyRedis(k kind, result any, err error) reply {
 	text, isText := result.(string)
 	number, isNumber := result.(int64)
 	switch {
-	case k == get && isNil:
+	case (k == get || k == take) && isNil:
 		return absent()
-	case k == get && isText:
+	case (k == get || k == take) && isText:
 		return found(text, "")
 	case (k == put || k == putIf) && text == "OK", k == removeIf && number == 1:
 		return reply{Outcome: done}

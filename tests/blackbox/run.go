@@ -43,6 +43,9 @@ func drive(ctx context.Context, o options, folder string, h *history) (err error
 	if err := w.connect(ctx, c); err != nil {
 		return err
 	}
+	if o.races {
+		return runRaces(ctx, o, c, w)
+	}
 	missing, err := disturb(ctx, o, c, w)
 	summarize(os.Stdout, h.snapshot(), h.episodes, o.faults)
 	if err == nil {

@@ -131,7 +131,7 @@ func newRequest(k kind, key string, seen condition, serial int64) request {
 		k = putIf
 	}
 	q := request{Kind: k, Key: key}
-	if k == put || k == putIf {
+	if k == put || k == putIf || k == update {
 		q.Value = strconv.FormatInt(serial*100_000_000, 10)
 	}
 	if k == putIf || k == removeIf {
