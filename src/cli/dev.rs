@@ -139,6 +139,9 @@ impl Args {
             let redis = config.listen_redis().map(|it| format!("  redis {it}")).unwrap_or_default();
             print(format!("n{id}  grpc {grpc}  http://{http}/{redis}  pid {}\n", process.id()))?;
         }
+        if let Some(note) = super::redis::note_on_databases(&self.sources(1).load_setup()?) {
+            say(note);
+        }
         print(format!("ready; data and logs are in {}; Ctrl-C stops\n", folder.display()))?;
         loop {
             let (Node { id, log, .. }, status) = cluster.next_exit().await?;

@@ -151,6 +151,9 @@ fn serve(mut sources: Sources, log_json: bool, start: StartOptions) -> anyhow::R
     {
         tracing::warn!("`limits.memory_mib` is {set}, but this machine has {} MiB", bytes >> 20);
     }
+    if let Some(note) = super::redis::note_on_databases(&config) {
+        tracing::info!("{note}");
+    }
     let security = Security::load(&config)?;
     let (running, credentials) = (config.clone(), security.clone());
     on_hangup(move || {
