@@ -114,7 +114,8 @@ measure: [promises]\n{lines}"
 workload: {proportions: {update: 1}}\nfaults: [link: {to: 5, messages: write, loss: 1, at_s: 0}]",
     );
     assert!(diverged.contains("Failed: ") && diverged.contains("diverged"), "{diverged}");
-    for (conflict, workload) in [("vector_clock", "a"), ("{crdt: {type: pn_counter}}", "f")] {
+    let counters = "{crdt: {type: pn_counter}}";
+    for (conflict, workload) in [("lww", "f"), ("vector_clock", "a"), (counters, "f")] {
         let cluster = format!("cluster: {{strategies: {{conflict: {conflict}}}}}");
         let said =
             said(&format!("{cluster}\nworkload: {workload}\nexpect: [durability, 'failed < 10%']"));
