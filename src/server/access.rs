@@ -39,9 +39,9 @@ const EXPIRED: &str = "the token has expired";
 const UNKNOWN: &str = "the token or user is unknown or has been revoked";
 const REVOKED: &str = "the certificate was revoked when its user was removed; issue a new one with \
                        `quorate certs DIR --user NAME --renew`, or see `quorate users allow`";
-const OTHER_ACCOUNT: &str = "this node has no users, so it serves only its own account and root; \
-                             set `cluster.users`, or `cluster.trusted_network: true` to serve \
-                             every account";
+const OTHER_ACCOUNT: &str = "this node has no users, so it serves only its own account and root, \
+                             if they wait for their first reply; set `cluster.users`, or \
+                             `cluster.trusted_network: true` to serve every account";
 
 /// Why a request is not served. It has had no effect.
 #[derive(Clone, Debug, thiserror::Error)]

@@ -78,7 +78,8 @@ impl Session {
 
     pub fn caller(&self) -> Result<&Caller, Error> {
         self.caller.as_deref().ok_or_else(|| {
-            self.remote.deny(Denied::Unauthenticated("a Redis command before AUTH"));
+            let early = Denied::Unauthenticated("a Redis command before AUTH");
+            self.remote.deny(self.remote.check_account().err().unwrap_or(early));
             self.unauthenticated(Prefix::NoAuth.with("Authentication required."))
         })
     }
