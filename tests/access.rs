@@ -123,7 +123,7 @@ fn is_private(path: &Path) -> bool {
 
 #[test]
 fn data_is_private_whatever_the_umask_and_whoever_made_its_folder() {
-    let (mut cluster, _) = start("");
+    let (mut cluster, _) = start("engine: {lsm: {wal_segment_mib: 1}}");
     let (data, folder) = (cluster.data_path(1), cluster.config_path(1).with_file_name(""));
     let open = |path: &Path| fs::set_permissions(path, Permissions::from_mode(0o755)).unwrap();
     assert!(is_private(&data));

@@ -280,11 +280,12 @@ async fn every_route_rpc_and_frame_is_checked() {
 async fn a_node_that_has_left_can_only_learn_that() {
     let node = Node::start().await;
     let n2 = Some(node.authority.issue(&Subject::Node(NodeId(2)), &[], 1).unwrap());
-    // The driver publishes the removed nodes again with each epoch, and the second is its last.
-    while !node.http(&n2, "GET /v1/status").await.unwrap().contains("\"epoch\":2") {
+    // The driver publishes the removed nodes again when the features become active.
+    while !node.http(&n2, "GET /v1/status").await.unwrap().contains("\"inactive_features\":{}") {
         tokio::time::sleep(std::time::Duration::from_millis(20)).await;
     }
     let mut open = node.session(&n2).await.unwrap();
+    assert_eq!(open.request(&Operation::Get).await, Ok(Outcome::Served));
     node.security.set_removed([NodeId(2)].into());
     assert_eq!(open.request(&Operation::Get).await, Ok(Outcome::Forbidden));
     for (name, call, need) in rows() {
