@@ -5,6 +5,7 @@
 #   deploy/check.sh [PART...]
 #
 # Needs Debian, root and micromamba. $QUORATE is the binary; the default is the release build.
+# $LAST_RELEASE is the binary that upgrades start from; by default it is built from the history.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . deploy/checks/tools.sh
@@ -41,13 +42,12 @@ check_pods() {
 }
 
 check_cert_manager() {
-  .ci/upgrade.sh build
-  LAST_RELEASE=$(realpath "${CARGO_TARGET_DIR:-target}/stores/last-release/quorate")
-  export LAST_RELEASE
+  need_last_release
   on_pods 6 cert_manager.py
 }
 
 check_upgrades() {
+  need_last_release
   on_pods 4 upgrades.py
 }
 

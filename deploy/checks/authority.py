@@ -18,6 +18,11 @@ class Authority:
         self.openssl("req", "-x509", "-key", "ca.key", "-subj", f"/CN={name}", *usage, "-out", "ca")
         self.certificate = (self.folder / "ca").read_text()
 
+    def become(self, certificate: str, key: str) -> None:
+        self.certificate = certificate
+        (self.folder / "ca").write_text(certificate)
+        (self.folder / "ca.key").write_text(key)
+
     def openssl(self, *arguments: str, text: str | None = None) -> str:
         return run("openssl", *arguments, cwd=self.folder, input=text)
 

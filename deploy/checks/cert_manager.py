@@ -1,14 +1,12 @@
-"""Under load, upgrades the chart of 0.3.0, grows it, and renews its CA as cert-manager does.
+"""Under load, upgrades the last release, grows it, and renews its CA as cert-manager does.
 
 The pods have only IPv6 addresses.
 """
 
-import os
-
 import containers
 from authority import Authority, new_key
 from common import QUORATE, SCRATCH, Failed, Object, run, until
-from control_plane import api, create, get, prepare, released_chart
+from control_plane import LAST_VERSION, api, create, get, prepare, released_chart
 from load import under_load
 from release import (
     CA,
@@ -75,11 +73,11 @@ def trusting(authority: Authority) -> list[int]:
 prepare(volumes=4)
 define_certificates()
 containers.import_images()
-containers.import_image(os.environ["LAST_RELEASE"], ["quorate:0.3.0"])
+containers.import_last_release()
 # A renewed CA has the same name, and another key.
 first, second = Authority("issuer"), Authority("issuer")
 credentials = {"certManager": {"issuerRef": {"name": "own"}}}
-run(*helm(chart=released_chart("0.3.0"), ipv6=True, credentials=credentials))
+run(*helm(chart=released_chart(), ipv6=True, credentials=credentials))
 for number in [1, 2, 3]:
     issue(first, number)
 log_in("kv-1-tls")
@@ -87,10 +85,10 @@ CA.write_text(first.certificate + second.certificate)
 await_members(1, 2, 3)
 
 with under_load(SERVICE) as load:
-    load.step("0.3.0 with its own chart, and a Secret for each certificate")
+    load.step(f"{LAST_VERSION} with its own chart, and a Secret for each certificate")
     run(*upgrade())
     await_members(1, 2, 3)
-    assert "0.3.0" not in run("kubectl", "get", "pods", "-o", "jsonpath={..spec..image}")
+    assert LAST_VERSION not in run("kubectl", "get", "pods", "-o", "jsonpath={..spec..image}")
     load.step("the upgrade of the chart and the image")
 
     before = containers.running()

@@ -3,7 +3,7 @@
 import json
 
 from common import DEPLOY, Object, refusal, run, until
-from control_plane import ADOPT, ZONES, create, create_volumes, get, helm, prepare, released_chart
+from control_plane import ADOPT, ZONES, create, create_volumes, get, helm, prepare
 
 
 def zones_of(release, count):
@@ -40,6 +40,18 @@ def sizes(release: str) -> list[str]:
 
 def credentials() -> list[Object]:
     return [get(f"secret/kv-user-{user}")["data"] for user in ["admin", "monitor", "shop"]]
+
+
+def revision_after(*flags: str, **values: object) -> int:
+    command = helm("kv", "--reuse-values", "--no-hooks", "--output=json", *flags, **values)
+    return int(json.loads(run(*command))["version"])
+
+
+def restorable(*revisions: int) -> list[int]:
+    """Those whose rollback job would find its key. upgrades.py runs such jobs."""
+    keys = get("configmap/kv-credentials")["data"]
+    hooks = {it: run("helm", "get", "hooks", "kv", "--revision", it) for it in revisions}
+    return [it for it in revisions if any(key in hooks[it] for key in keys)]
 
 
 def create_node(zone: str) -> None:
@@ -130,6 +142,36 @@ run(*helm("kv", "--no-hooks", replicas=4, credentials={"keyGeneration": 2}, user
 assert get("secret/kv-user-shop")["data"]["token"] != token
 print("a user loses its token only when it is revoked, and then for good")
 
+first = revision_after()
+added = revision_after(users={"app": {"grants": [{"role": "read"}, {"role": "write"}]}})
+renewal = revision_after(credentials={"generation": 3})
+assert restorable(first, added, renewal) == [first, added, renewal]
+narrowed = revision_after(users={"app": {"grants": [{"role": "read"}]}})
+assert restorable(first, added, narrowed) == [first, narrowed]
+run("helm", "rollback", "--no-hooks", "kv", first)
+assert restorable(first, narrowed) == [first]
+before_change = first
+for deleted, change in [
+    ("kv-user-shop", {}),
+    ("kv-ca", {}),
+    (None, {"keyGeneration": 3}),
+    (None, {"existingSecret": "own"}),
+    (None, {"existingSecret": "", "keyGeneration": 2}),
+]:
+    if deleted:
+        run("kubectl", "delete", "secret", deleted)
+    changed = revision_after(credentials=change)
+    assert restorable(before_change, changed) == [changed], (deleted, change)
+    before_change = changed
+print("no rollback may restore a grant, token, CA, key or Secret that has been withdrawn")
+
+template = ["helm", "template", DEPLOY / "helm"]
+said = refusal(*template, "--set=credentials.existingSecret=own,users.admin.revoked=true")
+assert "quorate users remove" in said, said
+opened = run(*template, "--set=cluster.users=,cluster.tls=null", "-s", "templates/config.yaml")
+assert opened.count('"users":"../certs/users.yaml"') == 3, opened
+print("no value turns access control off, or only seems to revoke a user")
+
 before = state()
 run(*helm("kv", "--reuse-values", "--no-hooks", replicas=5, storage={"size": "0.5Ti"}))
 run(*helm("kv", "--reuse-values", "--no-hooks", storage={"size": "30Gi"}))
@@ -144,14 +186,19 @@ run(*helm("kv", replicas=5, users=shop))
 assert (credentials(), [claim["metadata"]["uid"] for claim in claims("kv")]) == before
 print("the claims, the CA and the tokens outlive the release")
 
-run(*helm("old", chart=released_chart("0.2.0")))
-zones_of("old", 3)
+labels = {"app.kubernetes.io/instance": "old"}
+spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "20Gi"}}}
+for number in range(1, 4):
+    metadata = {"name": f"data-old-{number}", "labels": labels}
+    kind = {"apiVersion": "v1", "kind": "PersistentVolumeClaim"}
+    create(kind | {"metadata": metadata, "spec": spec})
 run(*helm("old"))
+zones_of("old", 3)
 assert "cannot be imported" in refusal(*helm("old", storage={"size": "40Gi"}))
 run(*helm("old", *ADOPT, storage={"size": "40Gi"}))
 run(*helm("old", storage={"size": "50Gi"}))
 assert sizes("old") == ["50Gi"] * 3, sizes("old")
-print("claims of the previous chart grow once Helm has adopted them")
+print("claims that Helm has not created grow once it has adopted them")
 
 zones = [{"name": zone, "storageClass": zone} for zone in ZONES]
 service = {"type": "NodePort", "nodePorts": {"grpc": 30101, "http": 30201, "redis": 30379}}

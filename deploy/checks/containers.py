@@ -9,7 +9,7 @@ import tempfile
 from pathlib import Path
 
 from common import DEPLOY, QUORATE, SCRATCH, USER, Object, run, until
-from control_plane import CHART, api, get
+from control_plane import CHART, LAST_VERSION, api, get
 
 CTR = ["ctr", "--namespace=k8s.io"]
 # The pods whose containers fail at each start.
@@ -41,6 +41,10 @@ def import_images(*more_tags: str) -> None:
     import_image(shutil.which("sleep") or "sleep", ["localhost/sandbox:1"], "infinity")
     version = (CHART / "Chart.yaml").read_text().split("appVersion:")[1].split()[0]
     import_image(QUORATE, [f"quorate:{tag}" for tag in [version, *more_tags]])
+
+
+def import_last_release() -> None:
+    import_image(os.environ["LAST_RELEASE"], [f"quorate:{LAST_VERSION}"])
 
 
 def _status(pod: str) -> Object:

@@ -11,7 +11,7 @@ from common import DEPLOY, SCRATCH, Failed, Object, run, volume_folder
 
 CHART = DEPLOY / "helm"
 ZONES = ["zone-a", "zone-b", "zone-c"]
-RELEASES = {"0.2.0": "04b50656", "0.3.0": "e529008b"}
+LAST_VERSION, LAST_COMMIT = "0.4.0", "4d58bf61"
 IS_HELM_3 = run("helm", "version", "--short").startswith("v3")
 # Helm 3 has no server-side apply, and so no conflicts.
 ADOPT = ["--take-ownership"] + ([] if IS_HELM_3 else ["--force-conflicts"])
@@ -48,9 +48,9 @@ def helm(release: str, *flags: str, chart: Path = CHART, **values: object) -> li
     return ["helm", "upgrade", "--install", release, chart, *flags, *settings]
 
 
-def released_chart(version: str) -> Path:
+def released_chart() -> Path:
     archive = SCRATCH / "released.tar"
-    run("git", "-C", DEPLOY.parent, "archive", "-o", archive, RELEASES[version], "deploy/helm")
+    run("git", "-C", DEPLOY.parent, "archive", "-o", archive, LAST_COMMIT, "deploy/helm")
     run("tar", "-C", SCRATCH, "-xf", archive)
     return SCRATCH / "deploy/helm"
 

@@ -9,6 +9,13 @@ need_quorate() {
   [ -x "$QUORATE" ] || { echo "$QUORATE is missing; run cargo build --release" >&2; exit 2; }
 }
 
+need_last_release() {
+  [ -n "${LAST_RELEASE:-}" ] || .ci/upgrade.sh build
+  local built=${CARGO_TARGET_DIR:-target}/stores/last-release/quorate
+  LAST_RELEASE=$(realpath "${LAST_RELEASE:-$built}")
+  export LAST_RELEASE
+}
+
 # need_debian PROGRAM [PACKAGE]
 need_debian() {
   command -v "$1" >/dev/null && return

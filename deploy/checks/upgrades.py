@@ -1,6 +1,6 @@
-"""Takes a running cluster from the chart of 0.2.0 through upgrades and rollbacks.
+"""Takes a running cluster from the last release through upgrades and rollbacks.
 
-All images hold the local binary, whatever their tag.
+All later images hold the local binary, whatever their tag.
 """
 
 import json
@@ -8,13 +8,15 @@ import os
 from pathlib import Path
 
 import containers
-from common import QUORATE, refusal, run, until
+from authority import Authority, new_key
+from common import QUORATE, SCRATCH, Failed, refusal, run, until
 from containers import crash, failed_checks, recover, running
-from control_plane import ADOPT, IS_HELM_3, api, get, prepare, released_chart
-from release import await_certificate, await_members, helm, log_in, secret, upgrade
+from control_plane import IS_HELM_3, api, get, prepare, released_chart
+from release import await_certificate, await_members, helm, host, log_in, secret, upgrade
 
 GUARD = {"timeoutSeconds": 5}
 DOWN, DROPPED = "needs-all-members-up", "must-keep-all-members"
+WITHDRAWN = "would-restore-credentials"
 ATOMIC = ["--atomic" if IS_HELM_3 else "--rollback-on-failure", "--timeout=40s"]
 
 
@@ -23,16 +25,20 @@ def revision() -> int:
 
 
 def assert_refused(rule: str, command: list[object]) -> None:
-    before = get("statefulset/kv")["spec"], api("GET", "configmaps/kv"), running()
+    def state() -> list[object]:
+        files = [api("GET", "configmaps/kv"), secret("kv-nodes")]
+        return [get("statefulset/kv")["spec"], files, running()]
+
+    before = state()
     said = refusal(*command)
     assert rule in said, said
-    assert (get("statefulset/kv")["spec"], api("GET", "configmaps/kv"), running()) == before
+    assert state() == before
     # Helm leaves a refused rollback pending, and then refuses upgrades.
     run("kubectl", "delete", "secret", "-l", "owner=helm,name=kv,status=pending-rollback")
 
 
 def upgrade_in_place() -> None:
-    run(*helm(chart=released_chart("0.2.0")))
+    run(*helm(chart=released_chart()))
     log_in("kv-user-admin")
     await_members(1, 2, 3)
     run(QUORATE, "put", "k", "Ada")
@@ -45,14 +51,51 @@ def upgrade_in_place() -> None:
     recover("kv-1")
     await_members(1, 2, 3)
     assert run(QUORATE, "get", "k", "--level=all").startswith("Ada")
-    assert [it["metadata"]["name"] for it in get("networkpolicies")["items"]] == ["kv"]
-    print("chart 0.2.0 upgrades in place, with its data, CA and tokens")
+    print("the last release upgrades in place, with its data, CA and tokens")
+
+    assert_refused("could restore withdrawn credentials", ["helm", "rollback", "kv", 1])
+    print("a rollback to its revisions, which do not check their credentials, is refused")
 
     for number in [1, 2, 3]:
         files = Path(f"/proc/{containers.process_id(f'kv-{number}')}/root/etc").rglob("*")
         keys = [text for it in files if it.is_file() and "PRIVATE KEY" in (text := it.read_text())]
         assert keys == [secret("kv-nodes")[f"n{number}.key"]]
-    print("a node's container sees only its own key")
+        data = Path(f"/proc/{containers.process_id(f'kv-{number}')}/root/var/lib/quorate/n{number}")
+        assert data.stat().st_mode & 0o077 == 0
+    print("a node's container sees only its own key, and its old data folder has become private")
+
+
+def guard_credentials() -> None:
+    def is_admitted(*flags: object, token: str = "") -> bool:
+        others = {name: it for name, it in os.environ.items() if name != "QUORATE_TOKEN"}
+        env = others | {"QUORATE_TOKEN": token} if token else others
+        try:
+            for pod in [1, 2, 3]:
+                node = [f"--cluster={host(pod)}:7101", "--single-address"]
+                run(QUORATE, "get", "k", *node, *flags, env=env)
+        except Failed:
+            return False
+        return True
+
+    authority, key, chain = Authority("chart"), SCRATCH / "app.key", SCRATCH / "app.crt"
+    authority.become(secret("kv-ca")["ca.crt"], secret("kv-ca")["ca.key"])
+    key.write_text(new_key())
+    names = ["app.user.quorate.internal"]
+    chain.write_text(authority.issue(key.read_text(), names, [], ["clientAuth"]))
+    certificate = [f"--tls-cert={chain}", f"--tls-key={key}"]
+    run(*upgrade(users={"app": {"grants": [{"role": "read"}]}}))
+    granted, token = revision(), secret("kv-user-app")["token"]
+    until("the user is admitted", lambda: is_admitted(token=token) and is_admitted(*certificate))
+
+    run(*upgrade("--no-hooks", "--set=users.app.revoked=true"))
+    assert_refused(WITHDRAWN, ["helm", "rollback", "kv", granted])
+    print("a rollback that would restore a revoked token is refused")
+
+    run(*upgrade("--set=users.app.revoked=false"))
+    until("its new token works", lambda: is_admitted(token=secret("kv-user-app")["token"]))
+    assert not is_admitted(token=token) and not is_admitted(*certificate)
+    run(*upgrade("--set=users.app.revoked=true"))
+    print("a name that is used again revives neither its token nor its certificate")
 
 
 def guard_members() -> int:
@@ -119,11 +162,11 @@ def shrink(small: int) -> None:
     await_members(1, 2, 3, 4)
     print("a pod can be dropped once its node has left")
 
-    run(QUORATE, "cluster", "leave", "n2")
-    run(*upgrade(ids={"2": 12}))
-    await_members(1, 3, 4, 12)
+    run(QUORATE, "cluster", "leave", "n1")
+    run(*upgrade(ids={"1": 11}))
+    await_members(2, 3, 4, 11)
     assert run(QUORATE, "get", "k", "--level=all").startswith("Ada")
-    print("a founder that has left returns with a new id")
+    print("the first founder leaves, and returns with a new id")
 
     current = revision()
     run(*upgrade(users={"shop": {"grants": []}}))
@@ -137,7 +180,7 @@ def guard_volumes() -> None:
         claims = [get(f"pvc/data-kv-{number}") for number in [1, 2, 3, 4]]
         return {claim["spec"]["resources"]["requests"]["storage"] for claim in claims}
 
-    run(*upgrade(*ADOPT, storage={"size": "30Gi"}))
+    run(*upgrade(storage={"size": "30Gi"}))
     small = revision()
     run(*upgrade(storage={"size": "40Gi"}, service={"annotations": {"new": "yes"}}))
     large = revision()
@@ -179,7 +222,7 @@ def correct_mistake() -> None:
     recover("kv-4")
     until("the last pod fails its check", lambda: failed_checks("kv-4"))
     run(*upgrade(users=shop("write")))
-    await_members(1, 3, 4, 12)
+    await_members(2, 3, 4, 11)
     print("an upgrade that corrects the mistake passes, and the rollout goes on")
 
     run("helm", "rollback", "kv", earlier)
@@ -190,8 +233,10 @@ def correct_mistake() -> None:
 # The checks roll back further than the ten revisions that Helm keeps by default.
 os.environ["HELM_MAX_HISTORY"] = "0"
 prepare(volumes=5)
-containers.import_images("0.2.0", "y", "z")
+containers.import_images("y", "z")
+containers.import_last_release()
 upgrade_in_place()
+guard_credentials()
 three_pods = guard_members()
 guard_restarts()
 shrink(three_pods)

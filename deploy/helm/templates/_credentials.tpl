@@ -30,6 +30,17 @@ have, so templates read newer values with `dig`.
 {{- end }}
 {{- end }}
 
+{{/* With an existing Secret, the chart cannot revoke a user, and must not seem to. */}}
+{{- define "quorate.refuseRevokedUsers" -}}
+{{- range $user, $settings := .Values.users }}
+  {{- if dig "revoked" false ($settings | default dict) }}
+    {{- $why := printf "users.%s.revoked has no effect with credentials.existingSecret" $user }}
+    {{- $cure := "Run `quorate users remove` on the users.yaml of that Secret" }}
+    {{- fail (printf "%s. %s, and set users.%s.revoked=false" $why $cure $user) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "quorate.nodesSecret" -}}
 {{ .Values.credentials.existingSecret | default (print .Release.Name "-nodes") }}
 {{- end }}

@@ -39,7 +39,7 @@ spec:
 A hook that fails unless all members of the cluster are up and at rest. Takes root, event, rule,
 weight and:
 
-  id         The id of pod 1's node, whose certificate the job uses.
+  caller     The `pod` and the `id` of the node whose certificate the job uses.
   members    Nodes that must be members.
   without    Numbers of pods that the job cannot reach, because their names lead to its own
              loopback. It then passes only if none of them is a member.
@@ -56,7 +56,7 @@ weight and:
 {{- $flags := list (print "--cluster=" (join "," $seeds)) $timeout }}
 {{- $command := .command | default (list "cluster" "wait") }}
 {{- $arguments := concat $command (.members | default list) $flags }}
-{{- $job := dict "root" $root "name" "guard" "id" .id "arguments" $arguments }}
+{{- $job := dict "root" $root "name" "guard" "caller" .caller "arguments" $arguments }}
 {{- $_ := set $job "variables" .variables }}
 {{- $pod := include "quorate.jobPod" $job }}
 {{- $names := list }}
@@ -87,13 +87,15 @@ containers:
 {{/*
 A pod in which the new image validates the new settings. All pods share the node files, so an
 invalid setting would keep any pod from restarting. values.schema.json validates the users.
+Without them, only loopback addresses are valid.
 */}}
 {{- define "quorate.settingsPod" -}}
 {{- $founders := include "quorate.founders" . }}
 {{- $cluster := omit (include "quorate.cluster" . | fromJson) "tls" "users" }}
 {{- $id := printf "--id=%d" (int (fromJsonArray $founders | first).id) }}
 {{- $settings := print "--set=cluster=" (toJson $cluster) | replace "$" "$$" }}
-{{- $arguments := list "serve" "--check" $id (print "--set=members=" $founders) $settings }}
+{{- $listen := `--set=listen={grpc: "127.0.0.1:7101", http: "127.0.0.1:7201"}` }}
+{{- $arguments := list "serve" "--check" $id (print "--set=members=" $founders) $listen $settings }}
 {{- include "quorate.localPod" (dict "root" . "arguments" $arguments) }}
 {{- end }}
 

@@ -1,9 +1,9 @@
 {{/*
-Takes root, name, id, arguments and optionally a container's `variables`. A pod that runs `quorate`
-as pod 1's node, of that id.
+Takes root, name, caller, arguments and optionally a container's `variables`. A pod that runs
+`quorate` with the certificate of the caller, which is a `pod` and the `id` of its node.
 */}}
 {{- define "quorate.jobPod" -}}
-{{- $own := include "quorate.identity" (dict "root" .root "pod" 1 "id" .id) | fromJson }}
+{{- $own := include "quorate.identity" (merge (dict "root" .root) .caller) | fromJson }}
 {{- include "quorate.podBasics" .root }}
 containers:
   - name: {{ .name }}

@@ -1,5 +1,8 @@
 {{- /* Generates what is missing, and keeps what an earlier installation has generated. */}}
-{{- if not .Values.credentials.existingSecret }}
+{{- $permits := list (list .Values.credentials.existingSecret (include "quorate.issuer" .)) }}
+{{- if .Values.credentials.existingSecret }}
+{{- include "quorate.refuseRevokedUsers" . }}
+{{- else }}
 {{- $name := .Release.Name }}
 {{- $namespace := .Release.Namespace }}
 {{- $kept := (lookup "v1" "Secret" $namespace (print $name "-ca")).data | default dict }}
@@ -23,8 +26,18 @@
 {{- end }}
 {{- include "quorate.refuseOmittedUsers" (dict "root" . "names" $known) }}
 
+{{- /* A name that is used again gets a new token, and its earlier certificates stay revoked. */}}
+{{- $wanted := include "quorate.users" . | fromJson }}
+{{- $removed := get $kept "removed" | b64dec | default "{}" | fromJson }}
+{{- range $known }}
+  {{- if not (hasKey $wanted .) }}{{ $_ := set $removed . list }}{{ end }}
+{{- end }}
+{{- with $removed }}{{ $_ := set $keep "removed" (toJson . | b64enc) }}{{ end }}
+{{- $reused := dict }}
+
 {{- $users := dict }}
-{{- range $user, $settings := include "quorate.users" . | fromJson }}
+{{- range $user, $settings := $wanted }}
+{{- if hasKey $removed $user }}{{ $_ := set $reused $user list }}{{ end }}
 {{- $secret := print $name "-user-" $user }}
 {{- $copy := print $user ".token" }}
 {{- $token := lookup "v1" "Secret" $namespace $secret | dig "data" "token" "" }}
@@ -34,6 +47,9 @@
 {{- $_ := set $keep $copy (b64enc $token) }}
 {{- $hashes := list (print "sha256:" (sha256sum $token)) }}
 {{- $_ := set $users $user (merge (dict "tokens" $hashes) $settings) }}
+{{- range concat $hashes ($settings.grants | default list) }}
+  {{- $permits = append $permits (list $user .) }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Secret
@@ -58,6 +74,7 @@ data: {{ toJson $keep }}
 
 {{- $notes := dig "metadata" "annotations" dict $installed }}
 {{- $keyGeneration := dig "keyGeneration" 1 .Values.credentials | toString }}
+{{- $permits = append $permits (list (get $keep "ca.crt") $keyGeneration $removed) }}
 {{- $hasKeys := eq $keyGeneration (dig "quorate/key-generation" "1" $notes) }}
 {{- $files := ternary ($installed.data | default dict) dict $hasKeys }}
 {{- $inputs := list .Values.credentials (get $keep "ca.crt") | toJson | sha256sum }}
@@ -72,7 +89,9 @@ metadata:
     checksum/inputs: {{ quote $inputs }}
     quorate/key-generation: {{ quote $keyGeneration }}
 data:
-  users.yaml: {{ dict "users" $users | toYaml | b64enc }}
+  {{- $usersFile := dict "users" $users }}
+  {{- with $reused }}{{ $_ := set $usersFile "allowed_certificates" . }}{{ end }}
+  users.yaml: {{ toYaml $usersFile | b64enc }}
   {{- if $ca }}
   ca.crt: {{ b64enc $ca.Cert }}
   {{- range include "quorate.members" . | fromJsonArray }}
@@ -90,3 +109,4 @@ data:
   {{- end }}
   {{- end }}
 {{- end }}
+{{- include "quorate.guardWithdrawals" (dict "root" . "permits" $permits) }}

@@ -22,14 +22,17 @@ metadata:
     helm.sh/hook: pre-rollback
     helm.sh/hook-weight: "-1"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-data: {PODS: cluster, VOLUMES: --version}
+data:
+  PODS: cluster
+  VOLUMES: --version
+  CREDENTIALS: that revision has withdrawn credentials; run helm upgrade with its values
 
 {{- /* The jobs require exactly the members of their revision, and none in the next 32 pods. */}}
 {{- $nodes := list }}
 {{- range $members }}{{ $nodes = append $nodes (print "n" (int .id)) }}{{ end }}
 {{- $next := int (add1 (len $members)) }}
 {{- $same := dict "members" $nodes "without" (untilStep $next (int (add $next 32)) 1) }}
-{{- $guard := dict "root" . "event" "rollback" "id" (first $members).id }}
+{{- $guard := dict "root" . "event" "rollback" "caller" (dict "pod" 1 "id" (first $members).id) }}
 {{- $variable := dict "root" . "name" "PODS" "configMap" "pods" "key" $pods }}
 {{- $_ := set $guard "variables" (include "quorate.rollbackVariable" $variable) }}
 {{- $_ := set $guard "command" (list "$(PODS)" "wait") }}

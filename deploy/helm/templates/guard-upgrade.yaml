@@ -15,6 +15,7 @@ may therefore be down, if they come before every pod that this upgrade would sto
 {{- $dropped := list }}
 {{- $kept := list }}
 {{- $down := list }}
+{{- $callers := list }}
 {{- $stalled := list }}
 {{- range $index, $file := $installed }}
   {{- $node := printf "n%d" (int $file.id) }}
@@ -25,11 +26,14 @@ may therefore be down, if they come before every pod that this upgrade would sto
   {{- end }}
   {{- $pod := lookup "v1" "Pod" $namespace (printf "%s-%d" $name (add1 $index)) }}
   {{- $own := dig "metadata" "annotations" "checksum/pod" "" $pod }}
-  {{- /* Pods of chart 0.2.0 lack this checksum, and are unready if any range lacks a quorum. */}}
-  {{- $serves := and (not $own) (eq (dig "status" "phase" "" $pod) "Running") }}
+  {{- $serves := false }}
   {{- range dig "status" "conditions" list $pod }}
     {{- $serves = or $serves (and (eq .type "Ready") (eq .status "True")) }}
   {{- end }}
+  {{- /* The cluster refuses the certificate of a node that has left, whose pod is never ready. */}}
+  {{- $caller := dict "pod" (add1 $index) "id" $file.id }}
+  {{- $isMember := and $serves (has $node $kept) }}
+  {{- $callers = ternary (prepend $callers $caller) (append $callers $caller) $isMember }}
   {{- if not $serves }}
     {{- $down = append $down $node }}
     {{- if and $restarts $own (ne $own $outdated) }}{{ $stalled = append $stalled $node }}{{ end }}
@@ -41,7 +45,7 @@ may therefore be down, if they come before every pod that this upgrade would sto
 {{- end }}
 
 {{- if or $restarts $dropped }}
-{{- $guard := dict "root" . "event" "upgrade" "id" (first $installed).id }}
+{{- $guard := dict "root" . "event" "upgrade" "caller" (first $callers) }}
 {{- $pod := include "quorate.settingsPod" . }}
 {{- $check := dict "rule" "needs-valid-settings" "weight" "0" "pod" $pod }}
 {{- include "quorate.hook" (merge $check $guard) }}
@@ -60,25 +64,5 @@ may therefore be down, if they come before every pod that this upgrade would sto
     {{- $left := dict "rule" "lower-replicas-or-set-ids" "weight" "3" "members" $kept }}
     {{- include "quorate.guard" (merge $left $guard) }}
   {{- end }}
-{{- end }}
-
-{{- $policy := lookup "networking.k8s.io/v1" "NetworkPolicy" $namespace $name }}
-{{- if and $policy (not (contains "quorate/guard" (toJson $policy.spec))) }}
-{{- $pods := dict "podSelector" (dict "matchLabels" (include "quorate.guardLabels" . | fromYaml)) }}
-{{- $rule := dict "from" (list $pods) "ports" (list (dict "port" 7101)) }}
----
-# The policy of chart 0.2.0 does not admit the jobs. Its rules are repeated, so that this one
-# isolates no node if it is left behind.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: {{ $name }}-guard
-  annotations:
-    helm.sh/hook: pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-spec:
-  podSelector: {{ toJson $policy.spec.podSelector }}
-  policyTypes: [Ingress]
-  ingress: {{ append ($policy.spec.ingress | default list) $rule | toJson }}
 {{- end }}
 {{- end }}

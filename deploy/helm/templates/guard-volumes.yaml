@@ -13,8 +13,14 @@ revision's job fails once the key of the next growth exists. See also guard-roll
   {{- $hasGrown = or $hasGrown (lt $before (include "quorate.bytes" .size | int64)) }}
   {{- $_ := set $sizes .name .size }}
 {{- end }}
-{{- if $hasGrown }}
-  {{- $advice := "volumes never shrink; run helm upgrade with the values of that revision" }}
+{{- $why := ternary "volumes never shrink" "" $hasGrown }}
+{{- /* Revisions of chart 0.4.0 do not check their credentials. Only this job can stop them. */}}
+{{- $checks := dig "metadata" "annotations" "quorate/checks-credentials" "" $installed }}
+{{- if and $installed (not $checks) }}
+  {{- $why = "a revision of chart 0.4.0 could restore withdrawn credentials" }}
+{{- end }}
+{{- with $why }}
+  {{- $advice := print . "; run helm upgrade with the chart and the values of that revision" }}
   {{- $_ := set $growths (print "growth-" (add1 (len $growths))) $advice }}
 {{- end -}}
 # A hook, so that it records no growth that has failed, and no rollback changes it.
@@ -26,6 +32,7 @@ metadata:
   annotations:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation
+    quorate/checks-credentials: "true"
     quorate/sizes: {{ toJson $sizes | quote }}
 data: {{ toJson $growths }}
 

@@ -21,6 +21,7 @@ spec:
     spec:
       restartPolicy: OnFailure
       {{- $arguments := list "cluster" "init" (print "--cluster=" $first.grpc) }}
-      {{- $job := dict "root" . "name" "init" "id" $first.id "arguments" $arguments }}
+      {{- $caller := dict "pod" 1 "id" $first.id }}
+      {{- $job := dict "root" . "name" "init" "caller" $caller "arguments" $arguments }}
       {{- include "quorate.jobPod" $job | nindent 6 }}
 {{- end }}
