@@ -19,6 +19,7 @@ fn concurrent_clients_see_what_they_could_see_in_redis() {
     let mut clients = Vec::from_iter(ports.into_iter().map(Client::new));
     inexact_writes_are_refused_with_their_cure(&mut clients[0]);
     one_client_takes_a_token(&mut clients);
+    a_delete_falls_before_or_after_each_write(&mut clients);
     a_release_waits_for_its_write(&mut clients);
     for prefix in ["", "l:"] {
         reads_follow_the_order_of_writes(&mut clients, prefix);
@@ -53,6 +54,24 @@ fn one_client_takes_a_token(clients: &mut [Client]) {
         clients[0].expect("EXISTS l:a l:b => :0");
     }
     clients[0].expect("SET l:a x => +OK; SET l:b x => +OK; DEL l:b l:none l:a l:b => :2");
+}
+
+fn a_delete_falls_before_or_after_each_write(clients: &mut [Client]) {
+    let [deleter, writer, ..] = clients else { unreachable!() };
+    for _ in 0..ROUNDS {
+        writer.expect("SET l:a old => +OK; SET l:x old => +OK; DEL l:y => :…");
+        deleter.send("DEL l:a l:x l:y");
+        writer.expect("SET l:y new => +OK; SET l:x new => +OK");
+        let reply = deleter.reply();
+        let left = match reply.as_str() {
+            ":2" => &["[$-1 new new]"][..],
+            ":3" => &["[$-1 new $-1]", "[$-1 $-1 $-1]"],
+            _ if reply.contains("--redis-multi batch") => continue,
+            _ => panic!("{reply}"),
+        };
+        let found = writer.ask("MGET l:a l:x l:y");
+        assert!(left.contains(&found.as_str()), "{reply}, and then {found}");
+    }
 }
 
 fn a_release_waits_for_its_write(clients: &mut [Client]) {
@@ -108,6 +127,7 @@ fn reads_follow_the_order_of_writes(clients: &mut [Client], prefix: &str) {
 fn a_new_node_without_a_file_serves_all_commands_and_an_old_one_keeps_its_keys() {
     for (flags, of_http, deleted) in [(&[][..], 404, ":1"), (&["--profile=none"], 200, "-ERR…")] {
         let (mut cluster, redis) = (Cluster::prepare(1, "{}"), free_addresses(1)[0]);
+        fs::create_dir_all(cluster.data_path(1).join("lost+found")).unwrap();
         for (flags, script) in [
             (flags, "SET k v => +OK".to_string()),
             (&[], format!("GET k => v; SET j v => +OK; DEL j => {deleted}")),

@@ -46,7 +46,7 @@ pub fn mget(cx: &mut Context, keys: &[Bytes]) -> Next {
         let is_string = type_name(cx, key, &answer) == Type::String.name();
         answer.values.pop().filter(|_| is_string).map(|it| it.payload.value).into()
     }
-    snapshot::read(cx, keys, string, Value::Array)
+    snapshot::read(cx, keys, string, |_, values| reply(Value::Array(values)))
 }
 
 pub fn mget_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
