@@ -96,9 +96,9 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
 
 /// Whether this node is about to found a cluster alone, and has a Redis port.
 fn founds_with_redis(config: &NodeSetup) -> bool {
-    let is_empty = !config.data.read_dir().is_ok_and(|mut it| it.next().is_some());
+    let is_new = !quorate_server::has_cluster(&config.data);
     let is_alone = config.members.len() == 1 && config.join.is_empty();
-    is_empty && is_alone && config.cluster_id.is_none() && config.listen_redis().is_some()
+    is_new && is_alone && config.cluster_id.is_none() && config.listen_redis().is_some()
 }
 
 /// Always on loopback, wherever the other ports are: a firewall may know only those.

@@ -157,11 +157,8 @@ impl Identity {
         let lock = lock(&folder.join(LOCK))?;
         let stamps @ [stamp, _] = [folder, &folder.join(FILE)].map(stamp);
         let earlier = copies::take(folder, wall_s)?;
-        // Without data, settings may be corrected. But not under a fingerprint that is kept: the
-        // peers would take that for a proof of equal settings.
-        let is_seeking = earlier.as_ref().is_some_and(|it| it.is_seeking);
-        let has_data = folder.join(ENGINE).exists() && !is_seeking;
-        let is_bound = has_data || earlier.as_ref().is_some_and(|it| it.fingerprint.is_some());
+        let has_data = has_data(folder, earlier.as_ref());
+        let is_bound = is_bound(folder, earlier.as_ref());
         match &earlier {
             Some(earlier) => earlier.check(folder, id, is_bound.then_some(&layout))?,
             None if has_data => {
@@ -454,6 +451,24 @@ pub fn known_of(folder: &Path) -> Result<Option<Known>, IdentityError> {
         let settings = agreement.as_ref().map_or(layout.shared, |it| it.settings.clone());
         Known { settings, agreement }
     }))
+}
+
+/// Whether a node has founded or joined a cluster with this folder, or may have.
+pub fn has_cluster(folder: &Path) -> bool {
+    match load(folder, u64::MAX) {
+        Ok(earlier) => is_bound(folder, earlier.as_ref()),
+        Err(_) => true,
+    }
+}
+
+fn has_data(folder: &Path, earlier: Option<&Stored>) -> bool {
+    folder.join(ENGINE).exists() && !earlier.is_some_and(|it| it.is_seeking)
+}
+
+/// Without data, settings may be corrected. But not under a fingerprint that is kept: the peers
+/// would take that for a proof of equal settings.
+fn is_bound(folder: &Path, earlier: Option<&Stored>) -> bool {
+    has_data(folder, earlier) || earlier.is_some_and(|it| it.fingerprint.is_some())
 }
 
 /// What [`Identity::members`] would be, without a start. None if the folder has a cluster id.

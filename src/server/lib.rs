@@ -102,7 +102,7 @@ mod waiting;
 #[doc(hidden)]
 pub use founding::{NotFounded, init};
 pub use identity::{
-    ENGINE, IdentityError, checkpoint_of, copy_identity, latest_purge, mark_incomplete,
+    ENGINE, IdentityError, checkpoint_of, copy_identity, has_cluster, latest_purge, mark_incomplete,
 };
 pub use join::{check_location, cluster_id};
 pub use migration::migrate;
