@@ -14,7 +14,7 @@ ids: {}
 
 # The `cluster` block of the node file. The chart adds `tls` and `users`. After installation,
 # change the replication factor with `quorate cluster set`. For Redis applications, install with
-# {profile: redis, redis_multi: batch}.
+# {profile: redis}.
 cluster: {}
 
 # Each user gets a Secret, RELEASE-user-NAME, with `token` and `ca.crt`. A grant has a `role`
