@@ -144,6 +144,10 @@ impl Entry {
             change(&mut users, name).with_context(|| format!("{}: {name}", file.display()))?;
         replace(file, &users.to_yaml(), PUBLIC)?;
         say(format!("wrote {}; copy it to every node", file.display()));
+        if !users.allowed_certificates.is_empty() {
+            say("a node of 0.4.0 rejects this file and keeps its old users; delete \
+                 `allowed_certificates` from its copy, or upgrade it first");
+        }
         let Some(token) = token else { return Ok(()) };
         super::restrict_output();
         print(format!("{}\n", token.expose()))
