@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Rolls a cluster from the last release to this build, under load.
 # Usage: [QUORATE=program] .ci/upgrade.sh [build]. With `build`, it only builds that release, once,
-# under target/. Needs the git history.
+# under target/. Needs the git history, and Linux with iproute2.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . .ci/install.sh
 
-RELEASE=e529008b
+RELEASE=4d58bf61
 
 # with_cargo FOLDER COMMIT: an unoptimised build, in a target folder of its own. That begins as a
 # copy of the dependencies that `cargo test` has compiled, so that only our crates are built.
@@ -24,7 +24,7 @@ with_cargo() {
   done
   # With a test among the targets, the dependencies have the same features as in `cargo test`.
   env -C "$source" CARGO_INCREMENTAL=0 cargo build --quiet --locked --target-dir target \
-    "${plain[@]}" --bin quorate --test engine_crash &
+    "${plain[@]}" --no-default-features --bin quorate --test engine_crash &
   trap 'kill $!; exit 143' TERM
   wait $!
   trap - TERM
@@ -36,5 +36,8 @@ case "$*" in
   '' | build) once last-release with_cargo $RELEASE ;;
   *) echo "upgrade: unexpected \`$*\`; the only argument is \`build\`" >&2 && exit 2 ;;
 esac
-[ "$*" = build ] || exec tests/upgrade/roll.py --old "$TOOLS/last-release/quorate" \
-  --new "${QUORATE:-target/release/quorate}"
+[ "$*" != build ] || exit 0
+# The nodes listen as on separate machines, and have no users. The namespace keeps others out.
+exec unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh \
+  tests/upgrade/roll.py --listen-everywhere \
+  --old "$TOOLS/last-release/quorate" --new "${QUORATE:-target/release/quorate}"

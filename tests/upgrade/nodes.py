@@ -52,13 +52,15 @@ def free_addresses() -> Iterator[str]:
 
 
 class Nodes:
-    def __init__(self, folder: Path, settings: str) -> None:
+    def __init__(self, folder: Path, settings: str, listens_everywhere: bool = False) -> None:
         self.folder = folder
         addresses = free_addresses()
         self.grpc = dict(zip(IDS, addresses))
         self.http = dict(zip(IDS, addresses))
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
         self.binaries: dict[int, Path] = {}
+        # For each binary, the settings that its upgrade steps add to the `cluster` block.
+        self.steps: dict[Path, str] = {}
         # Where a load balancer would send requests.
         self.serving: list[int] = []
         # The instants at which a node got SIGTERM or exited.
@@ -66,6 +68,9 @@ class Nodes:
         members = [{"id": it, "grpc": self.grpc[it], "http": self.http[it]} for it in IDS]
         for node in IDS:
             text = f"id: {node}\ndata: n{node}\nmembers: {members}\ncluster: {settings}\n"
+            if listens_everywhere:
+                listen = {"grpc": self.grpc[node], "http": self.http[node]}
+                text += f"listen: {listen}\n".replace("127.0.0.1", "0.0.0.0")
             (folder / f"n{node}.yaml").write_text(text)
 
     def __enter__(self) -> Nodes:
@@ -80,7 +85,12 @@ class Nodes:
         return self.folder / f"n{node}.log"
 
     def start(self, node: int, binary: Path) -> None:
-        command = [binary, "serve", "--config", self.folder / f"n{node}.yaml"]
+        file = self.folder / f"n{node}.yaml"
+        text = file.read_text()
+        for step in self.steps.values():
+            text = text.replace(step, "")
+        file.write_text(text.replace("cluster: {", "cluster: {" + self.steps.get(binary, "")))
+        command = [binary, "serve", "--config", file]
         with self.log(node).open("ab") as log:
             self.processes[node] = subprocess.Popen(command, stdout=log, stderr=log)
         self.binaries[node] = binary

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Roll three local nodes from an earlier release to the present build, under load.
 
-    tests/upgrade/roll.py --from e529008b
+    tests/upgrade/roll.py --from 4d58bf61
     tests/upgrade/roll.py --old OLD_BINARY --new NEW_BINARY
 
 Checks that no acknowledged write is lost, that only requests in flight fail, and that both
@@ -144,10 +144,24 @@ def roll_back_too_late(nodes: Nodes, old: Path, new: Path) -> None:
     nodes.wait_ready(3)
 
 
-def rehearse(folder: Path, old: Path, new: Path, settings: str) -> None:
+def forget_the_step(nodes: Nodes, old: Path, new: Path) -> None:
+    """A node that would serve anyone names the upgrade step, and can return to the old release."""
+    nodes.stop(1)
+    before = contents(nodes.folder / "n1")
+    nodes.start(1, new)
+    check(nodes.processes[1].wait(60) != 0, "the node started on an undeclared network")
+    check("trusted_network" in nodes.log(1).read_text(), "the refusal does not name the step")
+    check(contents(nodes.folder / "n1") == before, "the refused start changed the folder")
+    print("upgrade without `trusted_network`: refused, folder unchanged")
+    nodes.start(1, old)
+    nodes.wait_ready(1)
+    nodes.steps[new] = "trusted_network: true, "
+
+
+def rehearse(folder: Path, old: Path, new: Path, settings: str, listens_everywhere: bool) -> None:
     has_keyspaces = subprocess.run([old, "help", "keyspace"], capture_output=True).returncode == 0
     adds_keyspaces = has_keyspaces and settings.startswith("{") and "keyspaces" not in settings
-    with Nodes(folder, settings) as nodes:
+    with Nodes(folder, settings, listens_everywhere) as nodes:
         for node in IDS:
             if adds_keyspaces:
                 keyspaces.declare(nodes, node, "founded")
@@ -158,6 +172,8 @@ def rehearse(folder: Path, old: Path, new: Path, settings: str) -> None:
         with Load(nodes, {"old-cli": old, "new-cli": new}) as load:
             until("the old release", lambda: not nodes.status(1).get("inactive_features"))
             features = list(status(nodes, new)["inactive_features"])
+            if listens_everywhere:
+                forget_the_step(nodes, old, new)
             roll(nodes, load, old, new, features, has_locks=settings == SETTINGS)
             if features:
                 roll_back_too_late(nodes, old, new)
@@ -182,6 +198,11 @@ def main() -> int:
         default=SETTINGS,
         help="the `cluster` block of the node files (default: %(default)s)",
     )
+    parser.add_argument(
+        "--listen-everywhere",
+        action="store_true",
+        help="listen on all interfaces, without users; use it in a network namespace of its own",
+    )
     args = parser.parse_args()
     for binary in filter(None, [args.old, args.new]):
         if not binary.is_file():
@@ -189,7 +210,8 @@ def main() -> int:
     folder = Path(tempfile.mkdtemp(prefix="quorate-roll-"))
     try:
         old = args.old or build(export(args.commit, folder / "source"))
-        rehearse(folder, old.resolve(), (args.new or build(ROOT)).resolve(), args.cluster)
+        new = args.new or build(ROOT)
+        rehearse(folder, old.resolve(), new.resolve(), args.cluster, args.listen_everywhere)
     except (Failed, OSError, subprocess.SubprocessError) as error:
         print(f"failed: {error}\nlogs and data: {folder}", file=sys.stderr)
         return 1
