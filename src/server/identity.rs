@@ -157,6 +157,7 @@ impl Identity {
         let lock = lock(&folder.join(LOCK))?;
         let stamps @ [stamp, _] = [folder, &folder.join(FILE)].map(stamp);
         let earlier = copies::take(folder, wall_s)?;
+        let is_seeking = earlier.as_ref().is_some_and(|it| it.is_seeking);
         let has_data = has_data(folder, earlier.as_ref());
         let is_bound = is_bound(folder, earlier.as_ref());
         match &earlier {
