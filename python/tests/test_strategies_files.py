@@ -125,7 +125,8 @@ def test_a_file_from_windows_may_print_and_use_sets(tmp_path):
     file.rename(tmp_path / "my $file.py")
     done = quorate(tmp_path, "laws", "--json", "--python=my $file.py", PYTHONHASHSEED="random")
     [report] = json.loads(done.stdout)
-    assert {it["outcome"] for it in report["laws"]} == {"holds"} and "hello" in done.stderr
+    outcomes = {it["outcome"] for it in report["laws"]}
+    assert outcomes == {"holds", "not_applicable"} and "hello" in done.stderr
 
 
 @pytest.mark.skipif("PLAIN_QUORATE" not in os.environ, reason="needs the binary without Python")

@@ -221,7 +221,8 @@ def test_a_monitor_and_a_partitioner_with_memory_are_safe(tmp_path):
     files = [write(tmp_path, "pings.py", PINGS), write(tmp_path, "sticky.py", STICKY)]
     options = [f"--python={it}" for it in files]
     sticky, pings = json.loads(quorate(tmp_path, "laws", "--json", *options).stdout)
-    assert sticky["is_safe"] and {it["outcome"] for it in pings["laws"]} == {"holds"}
+    outcomes = {it["outcome"] for it in pings["laws"] if it["name"] != "its_metrics_are_listed"}
+    assert sticky["is_safe"] and pings["is_safe"] and outcomes == {"holds"}
 
 
 @pytest.mark.parametrize("hosts", [[], ["--hosts=a", "--launcher=env HOST={host}"]])

@@ -1,6 +1,7 @@
 //! The laws of resolvers, over records that random histories reach. A resolver for sets has one law
 //! in their place, which compares it with a model.
 
+mod premises;
 mod world;
 
 use crate::law::{Law, laws};
@@ -8,6 +9,7 @@ use crate::property::{ensure, fail, for_all, quoted, samples};
 use crate::report::Failure;
 use crate::sets;
 use bytes::Bytes;
+use premises::*;
 use proptest::prelude::*;
 use quorate_strategies::Choice;
 use quorate_strategies::conflict::*;
@@ -15,24 +17,30 @@ pub(crate) use world::show;
 use world::{REPLICAS, World, any_history, put, some, takes_puts, values, write};
 
 pub(crate) const LAWS: &[Law<Conflict>] = laws![
-    Safety merge_is_commutative,
-    Safety merge_is_associative,
-    Safety merge_is_idempotent,
-    Safety a_write_covers_the_record_that_it_changed,
-    Safety puts_reach_the_reader,
+    Safety merge_is_commutative if is_no_set,
+    Safety merge_is_associative if is_no_set,
+    Safety merge_is_idempotent if is_no_set,
+    Safety a_write_covers_the_record_that_it_changed if is_no_set,
+    Safety puts_reach_the_reader if takes_values,
     Safety any_token_is_taken_or_refused,
     Safety only_counters_refuse_puts,
-    Safety an_expired_value_is_hidden,
-    Safety stripping_removes_only_what_has_expired,
-    Safety a_counter_keeps_concurrent_increments,
-    Safety a_set_follows_its_model,
-    Quality valid_writes_are_taken,
-    Quality a_write_replaces_what_it_has_seen,
-    Quality a_later_write_survives_a_tombstone,
-    Quality concurrent_puts_stay_as_it_says,
+    Safety an_expired_value_is_hidden if takes_expiry,
+    Safety stripping_removes_only_what_has_expired if strips,
+    Safety a_counter_keeps_concurrent_increments if counts,
+    Safety a_set_follows_its_model if is_set,
+    Quality valid_writes_are_taken if is_no_set,
+    Quality a_write_replaces_what_it_has_seen if replaces_values,
+    Quality a_later_write_survives_a_tombstone if deletes,
+    Quality concurrent_puts_stay_as_it_says if is_register,
 ];
 
 const CASES: u32 = 96;
+const EXPIRY_MS: u64 = 1_000;
+
+fn expiring_put(value: &'static [u8]) -> Change {
+    let (value, expires_at_ms) = (Bytes::from_static(value), Some(EXPIRY_MS));
+    Change::Put(Payload { value, expires_at_ms, ..Payload::default() })
+}
 
 /// Tests a law in random worlds, each with a further input.
 fn for_all_worlds<S: Strategy>(
@@ -41,9 +49,8 @@ fn for_all_worlds<S: Strategy>(
     law: impl Fn(&dyn Resolver, World, S::Value),
 ) {
     let resolver = &*choice.build();
-    let cases = if resolver.is_set() { 0 } else { CASES };
     for_all(
-        cases,
+        CASES,
         (any_history(), more),
         |it| it.0.describe(),
         |(history, more)| {
@@ -203,20 +210,16 @@ fn only_counters_refuse_puts(choice: &Choice<Conflict>) {
 
 /// The guard checks each answer.
 fn an_expired_value_is_hidden(choice: &Choice<Conflict>) {
-    let (resolver, value) = (choice.build(), Bytes::from_static(b"1"));
-    let put = Change::Put(Payload { value, expires_at_ms: Some(1_000), ..Payload::default() });
-    if let Ok(issued) = resolver.apply(None, &put, None, Stamp::new(1, 1)) {
-        resolver.answer(&issued.record, 1_000);
+    let resolver = choice.build();
+    if let Ok(issued) = resolver.apply(None, &expiring_put(b"1"), None, Stamp::new(1, 1)) {
+        resolver.answer(&issued.record, EXPIRY_MS);
     }
 }
 
 fn stripping_removes_only_what_has_expired(choice: &Choice<Conflict>) {
-    const EXPIRY_MS: u64 = 1_000;
     for_all_worlds(choice, 0..REPLICAS, |resolver, mut world, at| {
-        let (value, expires_at_ms) = (Bytes::from_static(b"brief"), Some(EXPIRY_MS));
-        let put = Change::Put(Payload { value, expires_at_ms, ..Payload::default() });
         world.stamps[at].time += 1;
-        let Some(whole) = world.apply(at, &put, None) else { return };
+        let Some(whole) = world.apply(at, &expiring_put(b"brief"), None) else { return };
         let shown = |record: &Record, at_ms| resolver.answer(record, at_ms).values;
         for up_to_ms in [EXPIRY_MS - 1, EXPIRY_MS] {
             let Some(stripped) = resolver.stripped(&whole, up_to_ms) else { continue };
@@ -267,10 +270,7 @@ fn a_counter_keeps_concurrent_increments(choice: &Choice<Conflict>) {
 }
 
 fn a_set_follows_its_model(choice: &Choice<Conflict>) {
-    let resolver = choice.build();
-    if resolver.is_set() {
-        sets::follows_model(&*resolver);
-    }
+    sets::follows_model(&*choice.build());
 }
 
 fn valid_writes_are_taken(choice: &Choice<Conflict>) {

@@ -7,7 +7,7 @@ use crate::law::{Law, laws};
 use crate::property::{attempt, ensure, for_all, samples};
 use monitors::{
     a_garbled_message_is_no_panic, a_healthy_cluster_has_no_mistakes, a_monitor_notices_a_crash,
-    a_running_peer_comes_back, messages_keep_their_limits,
+    a_running_peer_comes_back, has_monitor, messages_keep_their_limits,
 };
 use proptest::prelude::*;
 use quorate_strategies::Choice;
@@ -22,11 +22,11 @@ pub(crate) const LAWS: &[Law<Detection>] = laws![
     Quality the_origin_of_the_clock_does_not_matter,
     Quality a_peer_never_heard_is_down,
     Quality a_clock_that_goes_back_is_no_silence,
-    Safety messages_keep_their_limits,
-    Safety a_garbled_message_is_no_panic,
-    Safety a_running_peer_comes_back,
-    Quality a_monitor_notices_a_crash,
-    Quality a_healthy_cluster_has_no_mistakes,
+    Safety messages_keep_their_limits if has_monitor,
+    Safety a_garbled_message_is_no_panic if has_monitor,
+    Safety a_running_peer_comes_back if has_monitor,
+    Quality a_monitor_notices_a_crash if has_monitor,
+    Quality a_healthy_cluster_has_no_mistakes if has_monitor,
 ];
 
 const CASES: u32 = 128;

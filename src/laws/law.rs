@@ -11,15 +11,18 @@ pub(crate) struct Law<F: Family> {
     pub name: &'static str,
     pub kind: Kind,
     pub check: fn(&Choice<F>),
+    /// What a strategy must have, or the law would hold without testing anything.
+    pub premises: &'static [fn(&Choice<F>) -> bool],
 }
 
-/// Lists functions as laws under their own names.
+/// Lists functions as laws under their own names. `if` names a premise.
 macro_rules! laws {
-    ($($kind:ident $check:ident,)*) => {
+    ($($kind:ident $check:ident $(if $premise:ident)?,)*) => {
         &[$($crate::law::Law {
             name: stringify!($check),
             kind: $crate::report::Kind::$kind,
             check: $check,
+            premises: &[$($premise)?],
         }),*]
     };
 }
@@ -71,18 +74,19 @@ pub fn transcript(choice: &AnyChoice) -> Result<Vec<String>, Failure> {
 pub fn check(choice: &AnyChoice, elsewhere: Option<Elsewhere>) -> Report {
     let mut session = Session::default();
     with_family!(choice, |own, laws, transcript| {
-        for Law { name, kind, check } in laws {
-            session.note(name, *kind, |it| it.run(own, *check));
+        for law in laws {
+            session.note(law.name, law.kind, |it| it.test(own, law));
         }
         session.compare_transcripts(own, transcript, elsewhere);
     });
     session.note(LISTED, Kind::Quality, |it| {
         let (choice, recorded) = (choice.clone(), it.recorded.clone());
         it.run_apart(move || {
-            for name in recorded {
-                let is_listed = choice.metrics().iter().any(|it| it.name == name);
+            for name in &recorded {
+                let is_listed = choice.metrics().iter().any(|it| it.name == *name);
                 ensure!(is_listed, "it records `{name}`, which `metrics` does not return");
             }
+            !recorded.is_empty()
         })
     });
     Report::new(choice.family(), choice.label(), session.checked)
@@ -97,12 +101,29 @@ struct Session {
 }
 
 impl Session {
-    fn note(&mut self, name: &str, kind: Kind, law: impl FnOnce(&mut Self) -> Result<(), Failure>) {
-        let outcome = match self.has_hung {
-            true => Outcome::NotRun,
-            false => law(self).map_or_else(Outcome::Fails, |()| Outcome::Holds),
+    /// `law` returns whether it applies.
+    fn note(
+        &mut self,
+        name: &str,
+        kind: Kind,
+        law: impl FnOnce(&mut Self) -> Result<bool, Failure>,
+    ) {
+        let outcome = match (!self.has_hung).then(|| law(self)) {
+            None => Outcome::NotRun,
+            Some(Ok(true)) => Outcome::Holds,
+            Some(Ok(false)) => Outcome::NotApplicable,
+            Some(Err(failure)) => Outcome::Fails(failure),
         };
         self.checked.push(Checked { name: name.to_string(), kind, outcome });
+    }
+
+    fn test<F: Family>(&mut self, choice: &Choice<F>, law: &Law<F>) -> Result<bool, Failure> {
+        for premise in law.premises {
+            if !self.run(choice, *premise)? {
+                return Ok(false);
+            }
+        }
+        self.run(choice, law.check).map(|()| true)
     }
 
     fn run<F: Family, T: Send + 'static>(
@@ -144,10 +165,11 @@ impl Session {
     }
 }
 
-fn same(first: &[String], second: &[String], when: &str) -> Result<(), Failure> {
+/// False if there was nothing to compare.
+fn same(first: &[String], second: &[String], when: &str) -> Result<bool, Failure> {
     let Some(at) = (0..first.len().max(second.len())).find(|at| first.get(*at) != second.get(*at))
     else {
-        return Ok(());
+        return Ok(!first.is_empty());
     };
     let line = |all: &[String]| all.get(at).cloned().unwrap_or_else(|| "no such call".into());
     let what = "the results differ; look for a clock, unseeded randomness, the order of a \

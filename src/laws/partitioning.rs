@@ -3,6 +3,7 @@
 use crate::law::{Law, laws};
 use crate::partitioning_state::{
     self, a_rebalance_relieves_the_busiest_node, each_state_fits_and_decides_the_placement,
+    keeps_state, rebalances,
 };
 use crate::property::{ensure, for_all, quoted, samples};
 use proptest::prelude::*;
@@ -13,14 +14,14 @@ use std::collections::BTreeSet;
 pub(crate) const LAWS: &[Law<Partitioning>] = laws![
     Safety each_range_has_n_members_as_owners,
     Safety the_placement_depends_only_on_the_members,
-    Safety each_state_fits_and_decides_the_placement,
+    Safety each_state_fits_and_decides_the_placement if keeps_state,
     Safety the_tokens_of_a_prefix_include_its_keys,
-    Safety ordered_tokens_follow_the_keys,
+    Safety ordered_tokens_follow_the_keys if is_ordered,
     Quality owners_are_in_different_racks,
     Quality owners_are_spread_over_data_centers,
     Quality a_join_moves_ranges_only_to_the_new_node,
     Quality a_new_node_takes_its_share,
-    Quality a_rebalance_relieves_the_busiest_node,
+    Quality a_rebalance_relieves_the_busiest_node if rebalances,
 ];
 
 const CASES: u32 = 8;
@@ -149,10 +150,14 @@ fn the_tokens_of_a_prefix_include_its_keys(choice: &Choice<Partitioning>) {
     );
 }
 
+fn is_ordered(choice: &Choice<Partitioning>) -> bool {
+    choice.build().is_ordered()
+}
+
 fn ordered_tokens_follow_the_keys(choice: &Choice<Partitioning>) {
     let partitioner = choice.build();
     let keys = BTreeSet::from_iter(samples(4_000, any_key()));
-    for (low, high) in keys.iter().zip(keys.iter().skip(1)).filter(|_| partitioner.is_ordered()) {
+    for (low, high) in keys.iter().zip(keys.iter().skip(1)) {
         ensure!(
             partitioner.token(low) <= partitioner.token(high),
             "`is_ordered` is true, but {} has a greater token than {}",

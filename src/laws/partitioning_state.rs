@@ -5,6 +5,8 @@ use proptest::prelude::*;
 use quorate_strategies::partitioning::*;
 use quorate_strategies::{Choice, Member, NodeId, Token, Topology};
 
+const CASES: u32 = 24;
+
 #[derive(Clone, Debug)]
 enum Change {
     /// With its weight and its rack.
@@ -78,11 +80,24 @@ pub(crate) fn transcript(partitioner: &dyn Partitioner, lines: &mut Vec<String>)
     }
 }
 
+pub(crate) fn keeps_state(choice: &Choice<Partitioning>) -> bool {
+    let partitioner = choice.build();
+    samples(CASES, any_history()).iter().any(|history| {
+        let mut has_state = false;
+        play(&*partitioner, history, |_, _, _| has_state = true);
+        has_state
+    })
+}
+
+pub(crate) fn rebalances(choice: &Choice<Partitioning>) -> bool {
+    choice.build().rebalances()
+}
+
 /// The guard checks the size of each state, and each placement.
 pub(crate) fn each_state_fits_and_decides_the_placement(choice: &Choice<Partitioning>) {
     let proposer = choice.build();
     let describe = |it: &Vec<Change>| vec![format!("five nodes with N = 3, and then {it:?}")];
-    for_all(24, any_history(), describe, |history| {
+    for_all(CASES, any_history(), describe, |history| {
         play(&*proposer, &history, |members, replicas, state| {
             let later = Topology::new(members.epoch + 1, members.members.clone());
             ensure!(
@@ -96,9 +111,6 @@ pub(crate) fn each_state_fits_and_decides_the_placement(choice: &Choice<Partitio
 
 pub(crate) fn a_rebalance_relieves_the_busiest_node(choice: &Choice<Partitioning>) {
     let (partitioner, topology) = (choice.build(), Topology::first(8, 1));
-    if !partitioner.rebalances() {
-        return;
-    }
     let before = partitioner.place(&topology, 3);
     let (busiest, tokens) = (before.owners(Token(0))[0], (0..4_096).map(|it| Token(it << 52)));
     let usage = usage(tokens.filter(|it| before.owners(*it).contains(&busiest)));

@@ -1,4 +1,4 @@
-//! The laws of anti-entropy. A strategy without a summary keeps them all.
+//! The laws of anti-entropy.
 
 use crate::law::{Law, laws};
 use crate::property::ensure;
@@ -8,15 +8,15 @@ use quorate_strategies::{Choice, Token};
 use std::collections::BTreeMap;
 
 pub(crate) const LAWS: &[Law<Repair>] = laws![
-    Safety equal_records_do_not_differ,
-    Safety a_difference_is_found,
-    Safety a_damaged_message_is_survived,
-    Safety an_imported_range_compares_as_before,
-    Quality equal_records_cost_few_bytes,
-    Quality ten_differences_are_found_at_once,
-    Quality only_ranges_that_differ_are_named,
-    Quality lasting_differences_hide_no_others,
-    Quality a_truncated_message_is_ignored,
+    Safety equal_records_do_not_differ if has_summary,
+    Safety a_difference_is_found if has_summary,
+    Safety a_damaged_message_is_survived if has_summary,
+    Safety an_imported_range_compares_as_before if exports,
+    Quality equal_records_cost_few_bytes if has_summary,
+    Quality ten_differences_are_found_at_once if has_summary,
+    Quality only_ranges_that_differ_are_named if has_summary,
+    Quality lasting_differences_hide_no_others if has_summary,
+    Quality a_truncated_message_is_ignored if has_summary,
 ];
 
 /// Three ranges. Two of them are shared with the peer.
@@ -30,6 +30,16 @@ fn ranges() -> Vec<TokenRange> {
 /// None: the strategy does not repair.
 fn summary(choice: &Choice<Repair>) -> Option<Box<dyn Summary>> {
     choice.build().summary(&ranges())
+}
+
+fn has_summary(choice: &Choice<Repair>) -> bool {
+    summary(choice).is_some()
+}
+
+fn exports(choice: &Choice<Repair>) -> bool {
+    let Some(mut summary) = choice.build().refined(&ranges(), 0) else { return false };
+    fill(summary.as_mut(), &records(5_000));
+    summary.export(0).is_some()
 }
 
 /// Some records: a hash for each token.

@@ -36,6 +36,8 @@ pub enum Kind {
 pub enum Outcome {
     Holds,
     Fails(Failure),
+    /// The strategy lacks what the law is about.
+    NotApplicable,
     /// A call has hung before, and still uses a core.
     NotRun,
 }
@@ -110,9 +112,11 @@ impl Report {
     }
 
     fn conclusion(&self) -> String {
+        let applying = self.laws.iter().filter(|it| it.outcome != Outcome::NotApplicable).count();
         match (self.is_safe(), self.failed().count()) {
             (false, _) => "is broken, so experiments rule it out".to_string(),
-            (true, 0) => format!("keeps all {} laws", self.laws.len()),
+            (true, 0) if applying == 0 => "has nothing that a law could test".to_string(),
+            (true, 0) => format!("keeps all {applying} laws that apply to it"),
             (true, 1) => "is safe, and lacks one quality".to_string(),
             (true, count) => format!("is safe, and lacks {count} qualities"),
         }
@@ -128,6 +132,7 @@ impl fmt::Display for Report {
                 Outcome::Holds => "ok",
                 Outcome::Fails(_) if law.is_fatal() => "FAILED",
                 Outcome::Fails(_) => "lacks",
+                Outcome::NotApplicable => "n/a",
                 Outcome::NotRun => "not run",
             };
             let kind = if law.kind == Kind::Safety { "safety" } else { "quality" };

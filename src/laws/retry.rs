@@ -8,7 +8,7 @@ use quorate_strategies::retry::{Cause, Failed, Retrier, Retry};
 
 pub(crate) const LAWS: &[Law<Retry>] = laws![
     Safety attempts_and_pauses_are_bounded,
-    Quality retries_return_after_an_outage,
+    Quality retries_return_after_an_outage if ever_retries,
 ];
 
 const HOUR_US: u64 = 3_600_000_000;
@@ -84,6 +84,10 @@ fn retries(retrier: &mut dyn Retrier, from_us: u64, failures: impl Fn(u64) -> u3
         operation(retrier, from_us + number * 100_000, failures(number), drawn).len()
     });
     each.sum()
+}
+
+fn ever_retries(choice: &Choice<Retry>) -> bool {
+    choice.build().most_attempts() > 1
 }
 
 fn retries_return_after_an_outage(choice: &Choice<Retry>) {

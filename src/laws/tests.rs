@@ -29,6 +29,22 @@ fn partitioning() {
 }
 
 #[test]
+fn a_law_that_tests_nothing_is_not_ok() {
+    use quorate_strategies::{Conflict, Detection, Repair};
+    let state = |report: crate::Report, law: &str| {
+        let text = report.to_string();
+        let line = text.lines().find(|it| it.ends_with(law)).unwrap();
+        line.split_whitespace().next().unwrap().to_string()
+    };
+    let detection = |name| crate::check(&Choice::<Detection>::named(name).unwrap());
+    assert_eq!(["heartbeat", "swim"].map(|it| state(detection(it), "no_panic")), ["n/a", "ok"]);
+    let repair = |name| crate::check(&Choice::<Repair>::named(name).unwrap());
+    assert_eq!(["none", "merkle"].map(|it| state(repair(it), "as_before")), ["n/a", "ok"]);
+    let lww = crate::check(&Choice::<Conflict>::named("lww").unwrap());
+    assert_eq!(["its_model", "has_expired"].map(|it| state(lww.clone(), it)), ["n/a", "ok"]);
+}
+
+#[test]
 fn selection() {
     let probing = ("two_choices", json!({"probes": 2}));
     choices(&[probing, ("hedged", json!({"window": 10}))]).iter().for_each(crate::selection);

@@ -29,8 +29,9 @@ pub fn the_examples_are_listed_and_safe() {
         serde_json::from_str(&program.run(&["laws", "--json"], 0)[0]).unwrap();
     assert_eq!(reports.len(), 16);
     for report in reports.iter().filter(|it| it["strategy"] != "planted") {
-        let failed =
-            report["laws"].as_array().unwrap().iter().filter(|it| it["outcome"] != "holds");
+        let applying = report["laws"].as_array().unwrap().iter();
+        let applying = applying.filter(|it| it["outcome"] != "not_applicable");
+        let failed = applying.filter(|it| it["outcome"] != "holds");
         let failed = Vec::from_iter(failed.map(|it| it["name"].as_str().unwrap()));
         let is_flat = report["strategy"] == "hash_list";
         assert_eq!(failed, Vec::from_iter(is_flat.then_some("equal_records_cost_few_bytes")));

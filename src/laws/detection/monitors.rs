@@ -1,4 +1,4 @@
-//! The laws of monitors, in small clusters. A strategy without one obeys them all.
+//! The laws of monitors, in small clusters.
 
 use super::cluster::{Cluster, Network};
 use crate::property::{ensure, for_all, samples};
@@ -84,6 +84,10 @@ pub(super) fn transcript(choice: &Choice<Detection>) -> Vec<String> {
         Some(format!("messages with the hash {:x}, and {verdicts:?}: {steps}", cluster.digest))
     };
     samples(CASES, any_story()).into_iter().filter_map(line).collect()
+}
+
+pub(super) fn has_monitor(choice: &Choice<Detection>) -> bool {
+    choice.build().monitor().is_some()
 }
 
 /// The guard checks each message.
