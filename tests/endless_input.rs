@@ -20,6 +20,8 @@ fn each_reader_names_the_place_and_its_limit() {
     assert_eq!(cluster.cli("certs certs --nodes 1").code, 0);
     let path = |name| cluster.config_path(1).with_file_name(name);
     File::create(path("huge")).unwrap().set_len(3 << 30).unwrap();
+    fs::create_dir(path("run")).unwrap();
+    fs::hard_link(path("huge"), path("run/run.json")).unwrap();
     fs::write(path("long"), "x".repeat(70_000)).unwrap();
     fs::write(path("open"), r#"{"key": "a", "value": ""#).unwrap();
     File::options().append(true).open(path("open")).unwrap().set_len(3 << 30).unwrap();
@@ -40,6 +42,8 @@ fn each_reader_names_the_place_and_its_limit() {
         ("status --tls-ca /dev/zero", "/dev/zero", too_large),
         (&format!("{trusting} --token-file /dev/zero"), "/dev/zero", too_large),
         (&format!("{trusting} --token-file long"), "long", "70000 bytes; allowed: at most 65536"),
+        ("check -", "line 1", "allowed: at most 33554432 bytes"),
+        ("report run", "run.json", "allowed: at most 1073741824"),
         ("cluster splits", "line 1", "allowed: 65000 bytes"),
         ("cluster splits long", "line 1", "allowed: 65000 bytes"),
         ("cluster splits open", "line 1", "no end within 256 MiB"),

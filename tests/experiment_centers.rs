@@ -1,6 +1,7 @@
 //! Experiments with named data centres, in virtual time.
 
 use crate::experiment_simulation::{measure, trials};
+use quorate_laboratory::internal::{plan_experiment, read_experiment};
 use quorate_laboratory::matrix::plan;
 use quorate_laboratory::parse::Source;
 
@@ -55,4 +56,24 @@ fn a_refusal_names_the_data_centres() {
         let error = plan(&source, source.parse(&[]).unwrap(), &[]).unwrap_err().to_string();
         assert!(error.contains(said), "{error}");
     }
+}
+
+#[test]
+fn a_pair_that_requests_cross_needs_a_link_unless_a_run_has_recorded_none() {
+    let folder = tempfile::tempdir().unwrap();
+    let notes = |load: &str| {
+        let cluster = "cluster: {nodes: 3, locations: [a, b, c], links: {a-b: 9ms, c-a: 0ms}}";
+        let text = format!("name: x\nquestion: Why?\n{cluster}\nload: {{rate: 9, {load}}}");
+        let source = Source { file: folder.path().join("spec.yaml").display().to_string(), text };
+        let planned =
+            read_experiment(&source, &[]).and_then(|it| plan_experiment(&source, it, &[]));
+        planned.map(|it| String::from_iter(it.0.notes)).map_err(|it| it.to_string())
+    };
+    for load in ["", "data_center: b"] {
+        let error = notes(load).unwrap_err();
+        assert!(error.contains("cluster.links: found no link for b-c; allowed"), "{error}");
+    }
+    assert!(notes("data_center: a").unwrap().contains("adds no delay to b-c"));
+    std::fs::write(folder.path().join("run.json"), "{}").unwrap();
+    assert!(notes("").unwrap().contains("adds no delay to b-c"));
 }

@@ -192,6 +192,42 @@ fn the_ycsb_command_takes_ycsbs_arguments_and_prints_its_summary() {
     }
 }
 
+/// What `quorate ycsb` says, and its summary, of a simulation with slow links.
+fn simulated_ycsb(arguments: &str) -> (String, String) {
+    let folder = tempfile::tempdir().unwrap();
+    let common = "ycsb -P workloadc -p recordcount=20 -p operationcount=0 -p maxexecutiontime=1 \
+                  -p exportfile=out -threads 5 --set backend=simulation \
+                  --set cluster.timing.read_timeout_ms=5000";
+    let mut command = Command::new(PROGRAM);
+    command.args(common.split(' ').chain(arguments.split(' '))).current_dir(&folder);
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{}", stderr(&output));
+    (stderr(&output), fs::read_to_string(folder.path().join("out")).unwrap())
+}
+
+#[test]
+fn ycsb_draws_a_new_seed_which_repeats_its_run() {
+    let jitter = "--set network.delay=uniform(10ms,50ms)";
+    let seed = |said: &str| said.split_once("`--seed ")?.1.split_once('`')?.0.parse::<u64>().ok();
+    let [first, second] = [jitter; 2].map(simulated_ycsb);
+    assert!(seed(&first.0) != seed(&second.0) && first.1 != second.1, "{first:?}");
+    let again = simulated_ycsb(&format!("{jitter} --seed {}", seed(&first.0).unwrap()));
+    assert_eq!(again.1, first.1);
+}
+
+#[test]
+fn ycsbs_run_time_lasts_until_the_last_answer() {
+    // Each client reads twice, and waits 0.8 s each time.
+    let (_, lines) = simulated_ycsb("--set network.delay=constant(400ms)");
+    let figure = |name: &str| {
+        let line = lines.lines().find(|it| it.contains(name)).unwrap();
+        line.rsplit(' ').next().unwrap().parse::<f64>().unwrap()
+    };
+    assert_eq!(figure("Operations"), 10.0, "{lines}");
+    assert!((1_600.0..1_620.0).contains(&figure("RunTime")), "{lines}");
+    assert!((6.1..=6.25).contains(&figure("Throughput")), "{lines}");
+}
+
 #[test]
 fn a_moved_run_replays_unless_its_trace_has_changed() {
     let folder = tempfile::tempdir().unwrap();

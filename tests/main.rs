@@ -65,6 +65,7 @@ mod single_address;
 mod starting;
 mod stored_data;
 mod strategies_cluster;
+mod text_files;
 mod tidy;
 mod verdicts;
 mod wire_generated;

@@ -50,24 +50,32 @@ pub struct KeyNames {
     records: u64,
     /// What is added to the number of a loaded record, and of an inserted one.
     offsets: [u64; 2],
+    /// The numbers that are left out after each `records` inserts.
+    gap: u64,
     trace: Option<Arc<Index>>,
     chunk: BytesMut,
 }
 
 impl KeyNames {
     pub fn new(prefix: &str, order: InsertOrder) -> Self {
-        let (digits, size, records, offsets, trace, chunk) = Default::default();
+        let (digits, size, records, offsets, gap, trace, chunk) = Default::default();
         let prefix = prefix.as_bytes().into();
-        KeyNames { prefix, order, digits, size, records, offsets, trace, chunk }
+        KeyNames { prefix, order, digits, size, records, offsets, gap, trace, chunk }
     }
 
     pub(crate) fn of(workload: &Workload) -> Self {
         let (records, first) = (workload.record_count, workload.first_record.unwrap_or(0));
+        let inserted = match workload.first_insert.unwrap_or(0).checked_sub(records) {
+            // YCSB's load phase has a record only because a trial needs one, and inserts it again.
+            _ if records == 1 && workload.first_insert == Some(first) => first.wrapping_sub(1),
+            offset => offset.unwrap_or(0).max(first),
+        };
         KeyNames {
             digits: workload.zero_padding.unwrap_or(0) as usize,
             size: workload.key_size.clone(),
             records,
-            offsets: [first, workload.first_insert.unwrap_or(0).saturating_sub(records).max(first)],
+            offsets: [first, inserted],
+            gap: workload.insert_stride.unwrap_or(0).saturating_sub(records),
             trace: workload.trace.as_ref().map(|trace| Arc::clone(&trace.index)),
             ..KeyNames::new(&workload.key_prefix, workload.insert_order)
         }
@@ -84,7 +92,14 @@ impl KeyNames {
             self.chunk.resize(key.size as usize, b'~');
             return self.chunk.split().freeze();
         }
-        let number = number.wrapping_add(self.offsets[usize::from(number >= self.records)]);
+        let offset = match number.checked_sub(self.records) {
+            None => self.offsets[0],
+            Some(_) if self.gap == 0 => self.offsets[1],
+            Some(inserts) => {
+                self.offsets[1].wrapping_add((inserts / self.records.max(1)).wrapping_mul(self.gap))
+            }
+        };
+        let number = number.wrapping_add(offset);
         let shown = match self.order {
             InsertOrder::Hashed => fnv(number) as i128,
             InsertOrder::Ordered => i128::from(number),

@@ -56,7 +56,6 @@ mod size;
 mod skew;
 mod spec;
 mod stream;
-mod text;
 pub mod trace;
 pub mod values;
 mod ycsb;
@@ -75,7 +74,7 @@ pub use spec::{
     FieldLengths, Later, Proportions, ScanLength, ScanLengthDistribution, Update, Workload,
 };
 pub use stream::{Kind, Operation, OperationStream};
-pub use trace::Trace;
+pub use trace::{Trace, decompressed};
 pub use values::{LOADER, Stamp, Verdict, check};
 pub use ycsb::{ClientSettings, Properties};
 

@@ -142,6 +142,11 @@ pub struct Overrides {
     #[schemars(range(max = MOST))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_insert: Option<u64>,
+    /// Inserts fill blocks of `record_count` numbers that begin this far apart, which leaves room
+    /// for other clients. Default: no gaps.
+    #[schemars(range(max = MOST))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub insert_stride: Option<u64>,
     /// Key ranges of unequal popularity, as in `mixgraph`. Replaces `request_distribution`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hot_ranges: Option<HotRanges>,
@@ -185,6 +190,7 @@ impl From<Workload> for Overrides {
             zero_padding: it.zero_padding,
             first_record: it.first_record,
             first_insert: it.first_insert,
+            insert_stride: it.insert_stride,
             hot_ranges: it.hot_ranges,
             client: it.client,
             trace: it.trace,
@@ -242,6 +248,7 @@ impl Overrides {
             zero_padding: self.zero_padding.or(base.zero_padding),
             first_record: self.first_record.or(base.first_record),
             first_insert: self.first_insert.or(base.first_insert),
+            insert_stride: self.insert_stride.or(base.insert_stride),
             hot_ranges: self.hot_ranges.or(hot_ranges),
             client: self.client.clone().or(base.client),
             trace: None,
@@ -285,10 +292,8 @@ impl Workload {
         if Trace::is_at(path) {
             return Trace::new(path).workload(None);
         }
-        let text = crate::text::read(path).map_err(|source| WorkloadError::Unreadable {
-            path: path.to_path_buf(),
-            known: known(),
-            source,
+        let text = quorate_schema::text::read_file(path).map_err(|source| {
+            WorkloadError::Unreadable { path: path.to_path_buf(), known: known(), source }
         })?;
         from_text(&text, name_or_path, path.file_stem().and_then(|stem| stem.to_str()))
     }
@@ -335,7 +340,6 @@ fn known() -> String {
 }
 
 fn from_text(text: &str, origin: &str, name: Option<&str>) -> Result<Workload, WorkloadError> {
-    let text = text.trim_start_matches('\u{feff}');
     if text.lines().map(str::trim).all(|it| ["", "---"].contains(&it) || it.starts_with('#')) {
         let message = "the file is empty; allowed: fields such as `base: a`, or YCSB properties";
         return Err(WorkloadError::at(origin, None, message));

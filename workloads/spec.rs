@@ -73,6 +73,9 @@ pub struct Workload {
     pub first_record: Option<u64>,
     /// Number of the first inserted record, if it does not directly follow the loaded ones.
     pub first_insert: Option<u64>,
+    /// Inserts fill blocks of `record_count` numbers that begin this far apart, which leaves room
+    /// for other clients. Default: no gaps.
+    pub insert_stride: Option<u64>,
     /// Key ranges of unequal popularity, as in `mixgraph`. Replaces `request_distribution`.
     pub hot_ranges: Option<HotRanges>,
     /// The load and the limits that a YCSB file sets.
@@ -270,6 +273,7 @@ impl Default for Workload {
             zero_padding: None,
             first_record: None,
             first_insert: None,
+            insert_stride: None,
             hot_ranges: None,
             client: None,
             trace: None,

@@ -1,16 +1,16 @@
 //! `quorate check`: judges a history, of an experiment or of somebody else.
 
 use super::text::{TextTable, width};
-use super::{COULD_NOT_RUN, FAILED, print_result, read_bytes, say};
+use super::{COULD_NOT_RUN, FAILED, open, print_result, say};
 use anyhow::Context;
-use quorate_checks::import::{Imported, import, import_single_key};
+use quorate_checks::import::{self, Imported};
 use quorate_checks::ledger::{Ledger, ledger};
 use quorate_checks::{
     Action, CHECKS, Check, Finding, History, LAST_READER, LOADER, Names, Outcome, Settings,
     Violation,
 };
-use quorate_report::history;
 use quorate_schema::unknown;
+use quorate_workloads::decompressed;
 use rayon::iter::ParallelIterator;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -83,10 +83,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         "{shown} is a folder; allowed: a history, such as trials/001/history.csv.gz of a run with \
          `measure: [promises]`"
     );
-    let text = history::text(read_bytes(&args.file)?);
-    let text = text.with_context(|| format!("cannot check {shown}"))?;
-    let imported = if args.single_key { import_single_key(&text) } else { import(&text) };
-    let mut imported = imported.with_context(|| format!("cannot check {shown}"))?;
+    let refused = || format!("cannot check {shown}");
+    let input = decompressed(open(&args.file)?).with_context(refused)?;
+    let mut imported = import::read(input, args.single_key).with_context(refused)?;
     if let Some(value) = &args.initial {
         anyhow::ensure!(!imported.is_table(), "{shown} is a table: {OWN_START}");
         imported.start_with(value);

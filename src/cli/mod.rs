@@ -92,7 +92,7 @@ mod ycsb;
 use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
 use quorate_report::text::visible;
-use quorate_schema::internal::{FILE_BYTES, read_at_most, read_file};
+use quorate_schema::internal::FILE_BYTES;
 use std::io::{ErrorKind, Read, Write};
 use std::path::Path;
 use std::process::ExitCode;
@@ -242,27 +242,33 @@ pub fn sentence(error: &anyhow::Error) -> String {
             () => sentence = format!("{sentence}: {cause}"),
         }
     }
-    sentence
+    sentence.split_inclusive('\n').map(abridged).collect()
 }
 
-/// What is in a file, or on standard input if it is `-`.
-fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    let read = match path == Path::new("-") {
-        true => std::io::stdin().lock().read_to_end(&mut bytes).map(|_| bytes),
-        false => std::fs::read(path),
-    };
-    read.with_context(|| format!("cannot read {}", path.display()))
+/// A very long line repeats its input. Its start has the place, and its end what is allowed.
+fn abridged(line: &str) -> String {
+    if line.len() <= 4_000 {
+        return line.to_string();
+    }
+    let [start, end] = [300, line.len() - 500].map(|at| line.floor_char_boundary(at));
+    format!("{}…{}", &line[..start], &line[end..])
 }
 
-/// The same as text, up to the limit of a file with settings.
+/// A file, or standard input if it is `-`.
+fn open(path: &Path) -> anyhow::Result<Box<dyn Read + Send>> {
+    if path == Path::new("-") {
+        return Ok(Box::new(std::io::stdin()));
+    }
+    Ok(Box::new(std::fs::File::open(path).with_context(|| cannot_read(path))?))
+}
+
+/// Its text, up to the limit of a file with settings.
 fn read_text(path: &Path) -> anyhow::Result<String> {
-    let bytes = match path == Path::new("-") {
-        true => read_at_most(std::io::stdin(), FILE_BYTES),
-        false => read_file(path),
-    };
-    let text = bytes.and_then(|it| std::io::read_to_string(&it[..]));
-    text.with_context(|| format!("cannot read {}", path.display()))
+    quorate_schema::text::read(open(path)?, FILE_BYTES).with_context(|| cannot_read(path))
+}
+
+fn cannot_read(path: &Path) -> String {
+    format!("cannot read {}", path.display())
 }
 
 /// The reader of standard output has closed it.

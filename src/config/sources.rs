@@ -190,8 +190,7 @@ fn stand_alone(document: &mut Value) -> Result<(), OutOfRange> {
 }
 
 fn read_text(file: &Path) -> Result<String, ConfigError> {
-    quorate_schema::internal::read_file(file)
-        .and_then(|bytes| std::io::read_to_string(&bytes[..]))
+    quorate_schema::text::read_file(file)
         .map_err(|source| ConfigError::Read { path: file.display().to_string(), source })
 }
 

@@ -130,6 +130,7 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> TrialRecord {
         cell,
         seed: 42 + number as u64,
         measured_s: f64::from(seconds),
+        run_time_s: None,
         cut: false,
         disturbed: Vec::new(),
         operations,

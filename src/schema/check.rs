@@ -1,6 +1,7 @@
 //! Walks a value beside its schema, and says what is not allowed.
 
 use super::nearest;
+use crate::text::excerpt;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -21,7 +22,8 @@ impl OutOfRange {
         found: impl ToString,
         allowed: impl Into<String>,
     ) -> OutOfRange {
-        OutOfRange { field: field.into(), found: found.to_string(), allowed: allowed.into() }
+        let found = excerpt(&found.to_string());
+        OutOfRange { field: field.into(), found, allowed: allowed.into() }
     }
 
     /// The same, seen from the block in which the value stands.

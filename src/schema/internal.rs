@@ -1,8 +1,6 @@
 //! Reads what a user gives, up to a limit. It is not part of the public API.
 
-use std::fs::File;
 use std::io::{self, Read};
-use std::path::Path;
 
 /// The limit of a file with settings, certificates, users or a token.
 pub const FILE_BYTES: u64 = 16 << 20;
@@ -16,14 +14,12 @@ pub fn read_at_most(input: impl Read, most: u64) -> io::Result<Vec<u8>> {
     if input.take(most + 1).read_to_end(&mut bytes)? as u64 <= most {
         return Ok(bytes);
     }
-    let why = format!("found more than {most} bytes; allowed: at most {most}");
-    Err(io::Error::new(io::ErrorKind::FileTooLarge, why))
+    Err(too_large(most))
 }
 
-/// # Errors
-/// If the file has more than [`FILE_BYTES`], or cannot be read.
-pub fn read_file(path: &Path) -> io::Result<Vec<u8>> {
-    read_at_most(File::open(path)?, FILE_BYTES)
+pub fn too_large(most: u64) -> io::Error {
+    let why = format!("found more than {most} bytes; allowed: at most {most}");
+    io::Error::new(io::ErrorKind::FileTooLarge, why)
 }
 
 #[cfg(test)]

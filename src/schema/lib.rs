@@ -11,6 +11,7 @@
 //!
 //! [`of`] gives the JSON schema of a type, [`check`] holds a value against it, and [`fields`] lists
 //! it for people. [`yaml`] reads the files and says what is wrong in them, with its place.
+//! [`text`] decodes these and all other text files.
 //!
 //! # Caveats
 //!
@@ -24,6 +25,7 @@ mod fields;
 #[doc(hidden)]
 pub mod internal;
 mod near;
+pub mod text;
 pub mod yaml;
 
 pub use check::{OutOfRange, allowed, check, check_as, check_value};

@@ -1,10 +1,15 @@
 //! "Did you mean": the known name that is nearest to a wrong one.
 
+use crate::text::excerpt;
+
 /// The known name that is nearest to `found`, if one is near enough to be meant.
 pub fn nearest<'a>(found: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let limit = (found.chars().count() / 3).max(2);
+    let length = found.chars().count();
+    let limit = (length / 3).max(2);
     known
         .into_iter()
+        // A distance costs the product of both lengths.
+        .filter(|name| name.chars().count().abs_diff(length) <= limit)
         .map(|name| (strsim::damerau_levenshtein(found, name), name))
         .filter(|(distance, name)| *distance <= limit && *distance < name.chars().count())
         .min_by_key(|(distance, _)| *distance)
@@ -17,7 +22,7 @@ pub fn unknown(what: &str, found: &str, allowed: &[&str]) -> String {
         .map(|name| format!(", did you mean `{name}`?"))
         .unwrap_or_else(|| ";".to_string());
     let allowed = if allowed.is_empty() { "none".to_string() } else { allowed.join(", ") };
-    format!("unknown {what} `{found}`{near} allowed: {allowed}")
+    format!("unknown {what} `{}`{near} allowed: {allowed}", excerpt(found))
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ pub use subject::{ANY_NODE, Subject, UserName};
 pub use token::{TokenHash, new_token};
 pub use users::{Grant, Role, User, Users};
 
-use quorate_schema::internal::read_file;
+use quorate_schema::text::read_file;
 use std::fmt::Display;
 use std::path::Path;
 
@@ -62,21 +62,12 @@ impl SecurityError {
     }
 }
 
-/// Reads a text file without its byte order mark. Windows PowerShell redirects output as UTF-16.
+/// Reads a text file without its byte order marks.
 ///
 /// # Errors
 /// If the file cannot be read, is not text, or has more than 16 MiB.
 pub fn read_text(path: &Path) -> Result<String, SecurityError> {
-    let bytes = read_file(path).map_err(|it| SecurityError::at(path.display(), it))?;
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        String::from_utf16(&Vec::from_iter(bytes.as_chunks().0.iter().copied().map(unit))).ok()
-    };
-    let text = match bytes[..] {
-        [0xff, 0xfe, ..] => utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => utf16(u16::from_be_bytes),
-        _ => String::from_utf8(bytes).ok(),
-    };
-    let binary = || SecurityError::at(path.display(), "found binary data; allowed: UTF-8 text");
+    let text = read_file(path).map_err(|it| SecurityError::at(path.display(), it))?;
     // Concatenated PEM files can have several marks.
-    Ok(text.ok_or_else(binary)?.trim_start_matches('\u{feff}').replace("\n\u{feff}", "\n"))
+    Ok(text.replace("\n\u{feff}", "\n"))
 }

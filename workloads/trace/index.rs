@@ -95,7 +95,7 @@ impl Index {
             Format::Meta => "meta",
             Format::Csv => "csv",
         };
-        index.remarks.extend(rows.layout.remarks());
+        index.remarks.extend(rows.layout.remarks().chain(rows.remarks()));
         index.remarks.extend(rows.has_more.then(|| "the rest is beyond `trace.limit`".into()));
         Ok(index)
     }

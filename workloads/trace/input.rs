@@ -1,5 +1,8 @@
-//! Opens a trace as a stream of text with line feeds, whatever its compression and encoding.
+//! Opens a trace as a stream of text, whatever its compression.
 
+use super::Trace;
+use crate::error::WorkloadError;
+use quorate_schema::text::Text;
 use std::fs::File;
 use std::io::{self, Cursor, Read};
 use std::path::Path;
@@ -12,15 +15,35 @@ const HEAD_BYTES: u64 = 64 * 1024;
 pub type Input = Box<dyn Read + Send>;
 
 /// The start of the text, and the whole text. That always ends with a line feed.
-pub fn open(path: &Path) -> io::Result<(Vec<u8>, Input)> {
-    let mut input: Input = if path == Path::new("sample") && !path.is_file() {
-        Box::new(SAMPLE)
+pub fn open(trace: &Trace) -> Result<(Vec<u8>, Input), WorkloadError> {
+    let unreadable = |line, error| trace.error(line, format!("cannot read the trace: {error}"));
+    let bytes = file(&trace.file).and_then(decompressed).map_err(|it| unreadable(None, it))?;
+    let (mut text, mut head) = (Text::new(bytes), Vec::new());
+    if let Err(error) = (&mut text).take(HEAD_BYTES).read_to_end(&mut head) {
+        return Err(unreadable(Some(head.split(|byte| *byte == b'\n').count()), error));
+    }
+    Ok((head.clone(), Box::new(Cursor::new(head).chain(text).chain(&b"\n"[..]))))
+}
+
+fn file(path: &Path) -> io::Result<Input> {
+    if path == Path::new("sample") && !path.is_file() {
+        Ok(Box::new(SAMPLE))
     } else if path.metadata()?.is_file() {
-        Box::new(File::open(path)?)
+        Ok(Box::new(File::open(path)?))
     } else {
-        return Err(io::Error::other("not a regular file, which each trial can read again"));
-    };
-    input = match peek(&mut input, 4)?[..] {
+        Err(io::Error::other("not a regular file, which each trial can read again"))
+    }
+}
+
+/// The contents of a gzip or zstd stream, and any other stream as it is.
+///
+/// # Errors
+/// If its start cannot be read.
+pub fn decompressed(mut input: Box<dyn Read + Send>) -> io::Result<Box<dyn Read + Send>> {
+    let mut magic = Vec::new();
+    (&mut input).take(4).read_to_end(&mut magic)?;
+    let input = Cursor::new(magic.clone()).chain(input);
+    Ok(match magic[..] {
         [0x1f, 0x8b, ..] => Box::new(flate2::read::MultiGzDecoder::new(input)),
         // A frame, or the skippable frame that `pzstd` begins with.
         [0x28, 0xb5, 0x2f, 0xfd] | [0x50..=0x5f, 0x2a, 0x4d, 0x18] => {
@@ -29,36 +52,6 @@ pub fn open(path: &Path) -> io::Result<(Vec<u8>, Input)> {
             decoder.window_log_max(if usize::BITS > 32 { 31 } else { 30 })?;
             Box::new(decoder)
         }
-        _ => input,
-    };
-    match peek(&mut input, 3)?[..] {
-        [0xef, 0xbb, 0xbf] => input.read_exact(&mut [0; 3])?,
-        [0xff, 0xfe, _] | [0xfe, 0xff, _] => {
-            input = Box::new(encoding_rs_io::DecodeReaderBytes::new(input));
-        }
-        _ => {}
-    }
-    if !peek(&mut input, HEAD_BYTES)?.contains(&b'\n') {
-        input = Box::new(CarriageReturns(input));
-    }
-    Ok((peek(&mut input, HEAD_BYTES)?, Box::new(input.chain(&b"\n"[..]))))
-}
-
-fn peek(input: &mut Input, bytes: u64) -> io::Result<Vec<u8>> {
-    let mut head = Vec::new();
-    input.take(bytes).read_to_end(&mut head)?;
-    let rest = std::mem::replace(input, Box::new(io::empty()));
-    *input = Box::new(Cursor::new(head.clone()).chain(rest));
-    Ok(head)
-}
-
-/// Turns the line ends of Excel's "CSV (Macintosh)" into line feeds.
-struct CarriageReturns(Input);
-
-impl Read for CarriageReturns {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let count = self.0.read(buffer)?;
-        buffer[..count].iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
-        Ok(count)
-    }
+        _ => Box::new(input),
+    })
 }

@@ -51,6 +51,7 @@ pub struct Layout {
     /// The number of columns.
     pub width: usize,
     pub header: Option<ByteRecord>,
+    /// If the settings or the header name it.
     pub time_unit: Option<TimeUnit>,
     /// The lines and bytes before the header, or before the first row if there is none.
     pub skipped_lines: usize,
@@ -268,7 +269,11 @@ fn find(trace: &Trace, header: &[String]) -> (Places, Option<TimeUnit>) {
             return (places, Some(unit));
         }
     }
-    (places, None)
+    // The last word of a mapped name, as in `Sent (ms)`.
+    let own = trace.columns.get(NAMES[Column::Time as usize][0]).map(|it| it.to_lowercase());
+    let words = own.iter().flat_map(|it| it.split(|c: char| !c.is_alphanumeric()));
+    let last = words.filter(|it| !it.is_empty()).skip(1).last().unwrap_or_default();
+    (places, UNITS.iter().find(|(all, _)| all.contains(&last)).map(|it| it.1))
 }
 
 fn check_header(trace: &Trace, header: &[String], places: &Places) -> Result<(), String> {

@@ -19,6 +19,7 @@ mod tests;
 mod times;
 
 pub(crate) use index::Index;
+pub use input::decompressed;
 pub use replay::{Replay, TraceRequest};
 
 use crate::error::WorkloadError;
@@ -54,9 +55,14 @@ pub struct Trace {
     /// The file's own words for operations, such as `{fetch: read, store: update}`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub operations: BTreeMap<String, String>,
-    /// Unit of numeric times. Default: from the column's name or the size of a Unix time, else `s`.
+    /// Unit of numeric times. Default: from the column's name or the size of a Unix time, or `s`
+    /// for small numbers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_unit: Option<TimeUnit>,
+    /// Whether rows that begin with `#` are comments. Default: they are, but one that is also a
+    /// valid request is refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub comments: Option<bool>,
     /// `false` writes values without their recorded time to live.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ttl: Option<bool>,
@@ -90,6 +96,11 @@ pub enum TimeUnit {
     Ms,
     Us,
     Ns,
+    /// The ticks of Windows and .NET.
+    #[serde(rename = "100ns")]
+    Ticks,
+    /// The day numbers of a spreadsheet.
+    Days,
 }
 
 impl Trace {

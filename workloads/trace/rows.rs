@@ -6,11 +6,14 @@ use super::{Format, TimeUnit, Trace, operations, times};
 use crate::error::WorkloadError;
 use crate::stream::Kind;
 use csv::ByteRecord;
-use std::io::{self, Read};
+use std::io::{self, Read, Take};
 
 const DEFAULT_LIMIT: u64 = 10_000_000;
 const DEFAULT_VALUE_SIZE: u32 = 100;
 const DEFAULT_SCAN_LENGTH: u32 = 100;
+/// The limit of a row, which a quote that is not closed soon reaches.
+const ROW_BYTES: u64 = 1 << 20;
+const BUFFER_BYTES: u64 = 64 << 10;
 pub const SPACE: u8 = b' ';
 
 /// One row, apart from its key.
@@ -33,22 +36,26 @@ pub struct Row {
 pub struct Rows {
     trace: Trace,
     pub layout: Layout,
-    reader: csv::Reader<Input>,
+    reader: csv::Reader<Take<Input>>,
     record: ByteRecord,
     spare: ByteRecord,
     /// The key of the last row.
     pub key: Vec<u8>,
     first_s: Option<f64>,
+    /// The first time, if it is a number without a unit.
+    first_number: Option<f64>,
+    /// Comments and headers.
+    skipped: u64,
     /// Requests until the limit.
     left: u64,
     /// The file goes on after the limit.
     pub has_more: bool,
 }
 
-/// Only line feeds end a record, so that line numbers are exact. Trimming removes the `\r`.
+/// Only line feeds end a record, so that line numbers are exact.
 pub fn reader<R: Read>(separator: u8, input: R) -> csv::Reader<R> {
     let mut builder = csv::ReaderBuilder::new();
-    builder.has_headers(false).flexible(true).buffer_capacity(64 * 1024);
+    builder.has_headers(false).flexible(true).buffer_capacity(BUFFER_BYTES as usize);
     builder.delimiter(separator).terminator(csv::Terminator::Any(b'\n')).from_reader(input)
 }
 
@@ -69,25 +76,27 @@ pub fn width(record: &ByteRecord) -> usize {
 
 /// Text from the file, for a message.
 pub fn shown(text: &[u8]) -> String {
-    let text: String = String::from_utf8_lossy(text.trim_ascii()).chars().take(80).collect();
+    let text = quorate_schema::text::excerpt(&String::from_utf8_lossy(text.trim_ascii()));
     format!("`{}`", text.replace(char::is_control, " "))
 }
 
 impl Rows {
     pub fn open(trace: &Trace) -> Result<Rows, WorkloadError> {
         let unreadable = |error| trace.error(None, format!("cannot read the trace: {error}"));
-        let (head, mut input) = input::open(&trace.file).map_err(unreadable)?;
+        let (head, mut input) = input::open(trace)?;
         let layout = Layout::detect(trace, &head)?;
         let mut titles = (&mut input).take(layout.skipped_bytes);
         io::copy(&mut titles, &mut io::sink()).map_err(unreadable)?;
         Ok(Rows {
             trace: trace.clone(),
-            reader: reader(layout.separator, input),
+            reader: reader(layout.separator, input.take(0)),
             layout,
             record: ByteRecord::new(),
             spare: ByteRecord::new(),
             key: Vec::new(),
             first_s: None,
+            first_number: None,
+            skipped: 0,
             left: trace.limit.unwrap_or(DEFAULT_LIMIT),
             has_more: false,
         })
@@ -107,44 +116,81 @@ impl Rows {
 
     pub fn read(&mut self) -> Result<Option<Row>, WorkloadError> {
         while !self.has_more {
-            let read = self.reader.read_byte_record(&mut self.record);
-            drop_padding(self.layout.separator, &mut self.record, &mut self.spare);
-            match read {
+            let request = match self.read_record() {
                 Ok(false) => break,
                 Ok(true) if width(&self.record) == 0 => continue,
-                // Without an operation to get wrong, these would pass for requests.
-                Ok(true) if !self.layout.has(Column::Operation) && self.is_no_request() => {}
+                read => read.and_then(|_| self.request()),
+            };
+            match request {
+                Ok(None) => self.skipped += 1,
                 _ if self.left == 0 => self.has_more = true,
-                Err(error) => return Err(self.error(format!("cannot read further: {error}"))),
-                Ok(true) => match self.parse() {
-                    Ok(Row { count: 0, .. }) => {}
-                    Ok(row) => {
-                        let count = row.count.min(self.left);
-                        (self.left, self.has_more) = (self.left - count, count < row.count);
-                        return Ok(Some(Row { count, ..row }));
-                    }
-                    // Concatenated files repeat their header.
-                    Err(_) if self.is_no_request() => {}
-                    Err(message) => return Err(self.error(message)),
-                },
+                Err(message) => return Err(self.error(message)),
+                Ok(Some(Row { count: 0, .. })) => {}
+                Ok(Some(row)) => {
+                    let count = row.count.min(self.left);
+                    (self.left, self.has_more) = (self.left - count, count < row.count);
+                    return Ok(Some(Row { count, ..row }));
+                }
             }
         }
         Ok(None)
     }
 
-    /// A spreadsheet's `#N/A` in the first column is not a comment.
-    fn is_comment(&self) -> bool {
-        self.record[0].starts_with(b"# ")
-            || self.record[0].starts_with(b"#") && width(&self.record) == 1
-            || self.layout.separator == SPACE && &self.record[0] == b"#"
+    /// What was assumed about the rows so far.
+    pub fn remarks(&self) -> impl Iterator<Item = String> {
+        let first = self.first_number.filter(|_| self.layout.format != Format::Twitter);
+        let unit = first.and_then(|it| TimeUnit::infer(it, it).ok());
+        let unit = unit.map(|it| format!("no `time_unit`, so times are read as {}", it.words()));
+        let count = self.skipped.saturating_sub(self.layout.header.is_some().into());
+        let skipped = format!("{count} comments or repeated headers are skipped");
+        unit.into_iter().chain((count > 0).then_some(skipped))
     }
 
-    fn is_no_request(&self) -> bool {
-        self.layout.header.as_ref() == Some(&self.record) || self.is_comment()
+    /// False at the end of the trace.
+    fn read_record(&mut self) -> Result<bool, String> {
+        let start = self.reader.position().byte();
+        self.reader.get_mut().set_limit(ROW_BYTES + BUFFER_BYTES);
+        let read = self.reader.read_byte_record(&mut self.record);
+        let has_record = read.map_err(|error| format!("cannot read further: {error}"))?;
+        let spans_lines = self.record.as_slice().contains(&b'\n');
+        drop_padding(self.layout.separator, &mut self.record, &mut self.spare);
+        if spans_lines {
+            Err("found a quote that is not closed; allowed: quotes that close on their line".into())
+        } else if self.reader.position().byte() - start > ROW_BYTES {
+            Err(format!("found a row that is too long; allowed: at most {ROW_BYTES} bytes"))
+        } else {
+            Ok(has_record)
+        }
+    }
+
+    /// None for a comment, and for the header, which concatenated files repeat.
+    fn request(&mut self) -> Result<Option<Row>, String> {
+        let (first, comments) = (&self.record[0], self.trace.comments);
+        let is_marked = first.starts_with(b"#") && comments != Some(false);
+        // It lacks the other columns.
+        let is_prose = self.record.len() == 1 && self.layout.width > 1;
+        if is_marked && (is_prose || comments == Some(true))
+            || self.layout.header.as_ref() == Some(&self.record)
+        {
+            return Ok(None);
+        } else if !is_marked {
+            return self.parse().map(Some);
+        }
+        // A spreadsheet's `#N/A` in the first column is not a comment.
+        let is_comment = first.starts_with(b"# ") || first == b"#" || width(&self.record) == 1;
+        match self.parse() {
+            Err(_) if is_comment => Ok(None),
+            Err(message) => Err(message),
+            Ok(_) => Err(format!(
+                "found {}, which may be a request or a comment; allowed: with `trace.comments` \
+                 set to `false` or `true`",
+                shown(&self.record[0])
+            )),
+        }
     }
 
     fn parse(&mut self) -> Result<Row, String> {
-        let Rows { layout, record, trace, key, .. } = self;
+        let Rows { layout, record, trace, key, first_number, .. } = self;
         let (found, expected) = (width(record), layout.width);
         // Twitter does not quote keys that contain commas.
         let is_bare = layout.format == Format::Twitter && layout.header.is_none();
@@ -168,10 +214,8 @@ impl Rows {
             key.push(layout.separator);
             key.extend_from_slice(part);
         }
-        if key.is_empty() || record.as_slice().contains(&b'\n') {
-            return Err(
-                fields.refuse(Column::Key, "a key, in a row whose quotes close on its line")
-            );
+        if key.is_empty() {
+            return Err(fields.refuse(Column::Key, "a key"));
         }
         let size = fields.number(Column::ValueSize)?;
         let is_write = matches!(kind, Kind::Update | Kind::Insert);
@@ -190,8 +234,7 @@ impl Rows {
             scan_length: fields.number(Column::ScanLength)?.unwrap_or(DEFAULT_SCAN_LENGTH).max(1),
             count: fields.number(Column::Count)?.unwrap_or(1).into(),
         };
-        let Some((at_s, unit)) = fields.time_s()? else { return Ok(row) };
-        self.layout.time_unit = Some(unit);
+        let Some(at_s) = fields.time_s(first_number)? else { return Ok(row) };
         Ok(Row { at_s: Some(at_s - *self.first_s.get_or_insert(at_s)), ..row })
     }
 }
@@ -229,7 +272,7 @@ impl Fields<'_> {
         number.map(Some).ok_or_else(|| self.refuse(column, "a whole number, 0 to 4294967295"))
     }
 
-    fn time_s(&self) -> Result<Option<(f64, TimeUnit)>, String> {
+    fn time_s(&self, first: &mut Option<f64>) -> Result<Option<f64>, String> {
         if self.layout.places[Column::Time as usize].is_none() {
             return Ok(None);
         }
@@ -241,16 +284,16 @@ impl Fields<'_> {
         let Some(number) = number.filter(|it| it.is_finite()) else {
             let refused =
                 || self.refuse(Column::Time, "a number, or a time like 2025-01-31 09:30:00");
-            let unit = self.layout.time_unit.unwrap_or(TimeUnit::S);
-            return Ok(Some((times::seconds(text).ok_or_else(refused)?, unit)));
+            return times::seconds(text).ok_or_else(refused).map(Some);
         };
-        // As seconds, these would be Unix times after the year 5000.
-        let unit = self.layout.time_unit.unwrap_or(match number {
-            1e17.. => TimeUnit::Ns,
-            1e14.. => TimeUnit::Us,
-            1e11.. => TimeUnit::Ms,
-            _ => TimeUnit::S,
-        });
-        Ok(Some((number / [1.0, 1e3, 1e6, 1e9][unit as usize], unit)))
+        let stated = self.layout.time_unit.map(|unit| unit.to_seconds(number));
+        if let Some(seconds) = stated.or_else(|| times::of_digits(text)) {
+            return Ok(Some(seconds));
+        }
+        let unit = TimeUnit::infer(*first.get_or_insert(number), number).map_err(|doubt| {
+            let (found, units) = (shown(text.as_bytes()), "s, ms, us, ns, 100ns or days");
+            format!("time: found {found}, which {doubt}; allowed: with `trace.time_unit` {units}")
+        })?;
+        Ok(Some(unit.to_seconds(number)))
     }
 }

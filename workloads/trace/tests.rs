@@ -73,6 +73,10 @@ fn times_come_in_several_units() {
         ("Time (ms)", ["0", "1500"], ""),
         ("ts", ["1700000000000", "1700000001500"], ""),
         ("when", ["0", "1500000"], "columns: {time: when}, time_unit: us"),
+        ("Sent (ms)", ["0", "1500"], "columns: {time: Sent (ms)}"),
+        ("time", ["20250131093059", "20250131093100.5"], ""),
+        ("time", ["133800000000000000", "133800000015001600"], "time_unit: 100ns"),
+        ("time", ["45720.5", "45720.50001737"], "time_unit: days"),
         ("time_millis", ["0", "1500"], ""),
         ("time", ["500ms", "2 s"], ""),
         ("time", ["9:59:59", "10:00:00.5"], ""),
@@ -98,7 +102,13 @@ fn errors_name_the_line_and_the_cause() {
         ("Title\r\nkey,op\r\n\r\na,get\r\nb,fetch", "", "line 5: op: found `fetch`; allowed: get"),
         ("key,op,size\n\n\na,set,1.000\n", "", "line 4: value_size: found `1.000`"),
         ("key,op,size\na,set,1,000\n", "", "line 2: found 4 fields; allowed: 3"),
-        ("op,key\nget,\"a\nget,b\n", "", "line 2: key: found"),
+        ("op,key\nget,\"a\nget,b\n", "", "line 2: found a quote that is not closed"),
+        ("key,op\n# a,\"b\nc,get\nd\",get\ne,get", "", "line 2: found a quote"),
+        ("key,op\na,get\n#b,get", "", "line 3: found `#b`, which may be a request or a comment"),
+        ("key\na\n#b", "", "line 3: found `#b`, which may be a request or a comment"),
+        ("time,key\n45720,a\n45720.1,a", "", "line 3: time: found `45720.1`, which may be sec"),
+        ("time,key\n133800000000000000,a", "", "line 2: time: found `133800000000000000`, which"),
+        ("time,key\n638700000000000000,a", "", "is no Unix time, so its unit is unknown"),
         ("0,a,1,1,1,gte,0\n0,a,1,1,1,get,0", "", "line 1: op: found `gte`"),
         ("0,a,1,1,1,get,0\n0,a,1", "", "line 2: found 3 fields"),
         ("time,key,op\n#N/A,a,get", "", "line 2: time: found `#N/A`"),
@@ -134,10 +144,34 @@ fn operations_may_be_short_mapped_or_absent() {
         ("key,op\na,R\nb,W", "", "update"),
         ("key,op\na,0\nb,R", "operations: {0: read, r: delete}", "delete"),
         ("time;obj_id\n0;a\n1;b", "", "read"),
-        ("Keys\r\nkey\r\na\r\n# more\r\nkey\r\nb", "", "read"),
+        ("Keys\r\nkey\r\na\r\n# more\r\nkey\r\nb", "comments: true", "read"),
+        ("key,size\na,100\n#more\nb,100", "", "read"),
     ] {
         let expected = ["0 read a 100 0".to_string(), format!("0 {second} b 100 0")];
         assert_eq!(replay(text, settings).unwrap()[1], expected, "{text}");
+    }
+}
+
+#[test]
+fn a_hash_may_begin_a_key_and_what_was_assumed_is_said() {
+    assert_eq!(replay("key\n#a", "comments: false").unwrap()[1], ["0 read #a 100 0"]);
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("t.csv"), "time,key\n# start\n1700000000000,a").unwrap();
+    let said = Workload::load_from(folder.path(), "t.csv").unwrap().to_string();
+    assert!(said.contains("read as milliseconds; 1 comments"), "{said}");
+}
+
+#[test]
+fn a_row_without_an_end_and_invalid_bytes_are_refused_at_their_line() {
+    let rows = |count| format!("key,op\n{}", "a,get\n".repeat(count)).into_bytes();
+    for (parts, expected) in [
+        ([rows(1), b"\"".to_vec(), rows(200_000)], "line 3: found a quote"),
+        ([rows(1), vec![b'a'; 1 << 20], b",get\n".to_vec()], "line 3: found a row that is too"),
+        ([rows(1), vec![0xe9], rows(1)], "line 3: cannot read the trace: found bytes that"),
+        ([rows(20_000), vec![0xe9], rows(1)], "line 20002: cannot read further: found bytes"),
+    ] {
+        let error = replay(parts.concat(), "").unwrap_err().to_string();
+        assert!(error.contains(expected), "{error}");
     }
 }
 

@@ -8,6 +8,7 @@ pub fn parse(text: &str, origin: &str) -> Result<Size, WorkloadError> {
     let (mut block, mut buckets) = (None, Vec::<(u32, u64)>::new());
     for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !super::is_comment(line)) {
         let refused = |allowed: &str| {
+            let line = quorate_schema::text::excerpt(line);
             WorkloadError::at(origin, Some(number), format!("found `{line}`; allowed: {allowed}"))
         };
         let words = line.split([' ', '\t', ',', ';', '"']).filter(|word| !word.is_empty());

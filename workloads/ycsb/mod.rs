@@ -11,6 +11,7 @@ use crate::distribution::{Distribution, Zipfian};
 use crate::error::WorkloadError;
 use crate::size::Size;
 use crate::spec::{Proportions, Workload};
+use quorate_schema::text::{excerpt, read_file};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -100,7 +101,7 @@ impl Properties {
         if let Some(class) = self.take("workload") {
             let name = class.rsplit('.').next().unwrap_or_default().to_lowercase();
             if name != "core" && name != "coreworkload" {
-                let message = format!("found `{class}`; allowed: CoreWorkload or core");
+                let message = format!("found `{}`; allowed: CoreWorkload or core", excerpt(&class));
                 return Err(self.error("workload", message));
             }
         }
@@ -152,7 +153,9 @@ impl Properties {
         }
         workload.record_count = count;
         workload.first_record = (start > 0).then_some(start);
-        workload.first_insert = (end < all).then_some(all);
+        // Each client inserts into its own part of every further `recordcount` numbers.
+        workload.insert_stride = (count < all).then_some(all);
+        workload.first_insert = workload.insert_stride.map(|all| all.saturating_add(start));
         workload.zero_padding = self.parse("zeropadding")?.filter(|digits| *digits > 1);
         workload.key_size = self.first(&KEY_LENGTH)?.map(Size::Constant);
         if let Some(prefix) = self.take("keyprefix") {
@@ -179,7 +182,7 @@ impl Properties {
         // YCSB looks in the current folder.
         let path = if Path::new(&file).is_file() { file.into() } else { beside };
         let shown = path.display().to_string();
-        let text = crate::text::read(&path)
+        let text = read_file(&path)
             .map_err(|error| self.error(name, format!("cannot read {shown}: {error}")))?;
         workload.field_size = Some(histogram::parse(&text, &shown)?);
         Ok(())
@@ -244,7 +247,8 @@ impl Properties {
     fn client(&mut self, workload: &mut Workload) -> Parsed {
         let operations = if self.parse("dotransactions")? == Some(false) {
             let inserts = Proportions { read: 0.0, update: 0.0, insert: 1.0, ..Default::default() };
-            (workload.proportions, workload.first_insert) = (inserts, None);
+            (workload.proportions, workload.insert_stride) = (inserts, None);
+            workload.first_insert = Some(workload.first_record.unwrap_or(0));
             Some(std::mem::replace(&mut workload.record_count, 1))
         } else {
             self.parse("operationcount")?.filter(|it| *it > 0)

@@ -3,6 +3,7 @@
 use crate::error::WorkloadError;
 use java_properties::{LineContent, PropertiesIter};
 use quorate_schema::nearest;
+use quorate_schema::text::{excerpt, read_file};
 use quorate_schema::yaml::Malformed;
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +28,7 @@ impl Properties {
     /// Adds a file, like YCSB's `-P`.
     pub fn read(&mut self, path: &Path) -> Result<(), WorkloadError> {
         let origin = path.display().to_string();
-        let text = crate::text::read(path).map_err(|it| WorkloadError::at(&origin, None, it))?;
+        let text = read_file(path).map_err(|it| WorkloadError::at(&origin, None, it))?;
         self.add_text(&text, &origin)
     }
 
@@ -70,7 +71,8 @@ impl Properties {
             return Err(self.error(name, "found no value; allowed: name=value"));
         }
         if value.split('#').next().unwrap_or_default().contains(',') {
-            let message = format!("found `{value}`; allowed: no commas, as in 0.5 or 1000");
+            let message =
+                format!("found `{}`; allowed: no commas, as in 0.5 or 1000", excerpt(&value));
             return Err(self.error(name, message));
         }
         // In Java, unlike in YAML, leading zeros mean nothing.
@@ -108,7 +110,7 @@ impl Properties {
                 .filter(|it| it.len().abs_diff(name.len()) <= 1 && it.get(..1) == name.get(..1));
             match nearest(name, alike.map(String::as_str)) {
                 Some(near) => format!("{name} (did you mean {near}?)"),
-                None => name.clone(),
+                None => excerpt(name),
             }
         };
         self.entries.keys().filter(|name| !self.used.contains(*name)).map(describe).collect()

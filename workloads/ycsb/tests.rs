@@ -50,9 +50,25 @@ fn an_insert_range_narrows_the_keys_and_inserts_follow_the_record_count() {
     assert_eq!((workload.record_count, workload.record(1, 0).0), (10, "user00300".into()));
     let all = OperationStream::new(&workload, 10, 1, 0).take(100);
     let (inserts, others): (Vec<_>, Vec<_>) = all.partition(|it| it.kind == Kind::Insert);
-    assert_eq!(inserts[0].key, "user00900");
+    assert_eq!(inserts[0].key, "user01200");
     assert!(others.iter().all(|it| it.key.starts_with(b"user0030")));
     assert!((0..100).all(|it| read("zeropadding=20").record(1, it).0.len() == 24));
+}
+
+#[test]
+fn clients_that_split_the_records_insert_different_keys() {
+    let inserted = |phase: &str, (start, count): (u64, u64), rounds: u64| {
+        let range = format!("recordcount=10\ninsertstart={start}\ninsertcount={count}");
+        let workload = read(&format!("{range}\ninsertorder=ordered\nkeyprefix=\n{phase}"));
+        let numbers = (workload.record_count..).take((rounds * count) as usize);
+        let number = |it| str::from_utf8(&workload.key_names().name(it)).unwrap().parse().unwrap();
+        Vec::<u64>::from_iter(numbers.map(number))
+    };
+    for (phase, rounds, expected) in [("dotransactions=false", 1, 0..10), ("", 3, 10..40)] {
+        let mut all = [(0, 3), (3, 1), (4, 6)].map(|it| inserted(phase, it, rounds)).concat();
+        all.sort_unstable();
+        assert_eq!(all, Vec::from_iter(expected), "{phase}");
+    }
 }
 
 #[test]

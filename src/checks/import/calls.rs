@@ -1,11 +1,11 @@
 //! Pairs Jepsen's invocations with their completions, and separates keys from values.
 
-use super::Error;
 use super::edn::Form;
-use super::event::{Event, Kind};
+use super::event::{Event, Events, Kind};
+use super::keys::Keys;
 use super::values::{canonical, content};
+use super::{Error, shorten};
 use crate::history::Outcome;
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,51 +35,65 @@ const FUNCTIONS: [(&[&str], Function); 9] = [
 ];
 
 /// One operation of a client. Its times are the numbers of events.
-pub struct Call<'a> {
+#[derive(Clone, Copy)]
+pub struct Call {
     pub client: u32,
-    pub line: usize,
+    pub line: u32,
     pub function: Function,
-    pub key: Option<Cow<'a, str>>,
-    /// The argument, or the result of a read.
-    pub value: &'a Form<'a>,
-    pub invoked: u64,
-    pub ended: u64,
+    /// Its position among the [`Keys`].
+    pub key: Option<u32>,
+    pub invoked: u32,
+    pub ended: u32,
     pub outcome: Outcome,
 }
 
-/// `single_key`: a pair is a value, never `[KEY VALUE]`.
-pub fn calls<'a>(events: &'a [Event<'a>], single_key: bool) -> Result<Vec<Call<'a>>, Error> {
-    in_order_of_time(events)?;
-    let has_tuples = !single_key && has_tuples(events);
-    let (mut calls, mut open) = (Vec::new(), BTreeMap::new());
-    for (at, event) in (1..).zip(events) {
-        let Event { client: Some(client), line, .. } = *event else { continue };
-        if event.kind != Kind::Invoke {
-            let Some((place, begun)) = open.remove(&client) else {
-                let problem = format!("client {client} ends an operation that it has not begun");
-                return Err(Error::new(line, problem));
-            };
-            let call: &mut Call = &mut calls[place];
-            call.ended = at;
-            call.complete(begun, event, has_tuples)?;
-        } else if let Some((_, other)) = open.insert(client, (calls.len(), event)) {
-            let problem = format!(
-                "client {client} begins an operation, but that of line {} has not ended",
-                other.line
-            );
-            return Err(Error::new(line, problem));
-        } else {
-            let (function, key, value) = split(event, has_tuples)?;
-            let (key, ended, outcome) =
-                (key.map(content), events.len() as u64 + 1, Outcome::Unknown);
-            calls.push(Call { client, line, function, key, value, invoked: at, ended, outcome });
-        }
-    }
-    all_or_none_have_keys(&calls)?;
-    Ok(calls)
+pub struct Calls {
+    pub all: Vec<Call>,
+    events: Events,
+    has_tuples: bool,
 }
 
-impl<'a> Call<'a> {
+/// `single_key`: a pair is a value, never `[KEY VALUE]`.
+pub fn calls(events: Events, single_key: bool, keys: &mut Keys) -> Result<Calls, Error> {
+    let has_tuples = !single_key && has_tuples(&events)?;
+    let (mut all, mut open) = (Vec::<Call>::new(), BTreeMap::<u32, usize>::new());
+    for (at, client, kind) in events.of_clients() {
+        let event = events.get(at)?;
+        if kind != Kind::Invoke {
+            let Some(place) = open.remove(&client) else {
+                let problem = format!("client {client} ends an operation that it has not begun");
+                return Err(Error::new(event.line, problem));
+            };
+            let call = &mut all[place];
+            call.ended = at;
+            call.complete([&events.get(call.invoked)?, &event], has_tuples, keys)?;
+        } else if let Some(other) = open.insert(client, all.len()) {
+            let problem = format!(
+                "client {client} begins an operation, but that of line {} has not ended",
+                all[other].line
+            );
+            return Err(Error::new(event.line, problem));
+        } else {
+            let (function, key, _) = split(&event, has_tuples)?;
+            let (line, key) = (event.line as u32, key.map(|it| keys.place(&content(it))));
+            let (ended, outcome) = (events.count() + 1, Outcome::Unknown);
+            all.push(Call { client, line, function, key, invoked: at, ended, outcome });
+        }
+    }
+    all_or_none_have_keys(&all)?;
+    Ok(Calls { all, events, has_tuples })
+}
+
+impl Calls {
+    /// Passes the argument of a call, or the result of a read.
+    pub fn with_value<T>(&self, call: &Call, take: impl FnOnce(&Form) -> T) -> Result<T, Error> {
+        let is_result = call.function == Function::Read && call.has_value();
+        let event = self.events.get(if is_result { call.ended } else { call.invoked })?;
+        Ok(take(split(&event, self.has_tuples)?.2))
+    }
+}
+
+impl Call {
     /// A read without a result says nothing.
     pub fn has_value(&self) -> bool {
         self.function != Function::Read || self.outcome == Outcome::Done
@@ -87,23 +101,16 @@ impl<'a> Call<'a> {
 
     fn complete(
         &mut self,
-        begun: &Event,
-        event: &'a Event<'a>,
+        [begun, event]: [&Event; 2],
         has_tuples: bool,
+        keys: &mut Keys,
     ) -> Result<(), Error> {
         let differs = |found: &str, expected: &str| {
-            let allowed = format!("{expected}, as it began on line {}", begun.line);
+            let allowed = format!("{}, as it began on line {}", shorten(expected), begun.line);
             Err(Error::unexpected(event.line, found, &allowed))
         };
         if !event.function.text.eq_ignore_ascii_case(begun.function.text) {
             return differs(event.function.text, begun.function.text);
-        }
-        if let Some((end, start)) = event.time.zip(begun.time).filter(|(end, start)| end < start) {
-            let problem = format!(
-                "the operation ends at {end}, before it begins at {start}, on line {}",
-                begun.line
-            );
-            return Err(Error::new(event.line, problem));
         }
         self.outcome = match event.kind {
             Kind::Ok => Outcome::Done,
@@ -114,26 +121,22 @@ impl<'a> Call<'a> {
             return Ok(());
         }
         let (function, key, value) = split(event, has_tuples)?;
-        match (&self.key, key.map(content)) {
+        match (self.key, key.map(content)) {
             // A read may begin with `nil`, and name its key only with its result.
-            (None, key) => self.key = key,
-            (Some(first), Some(key)) if key != *first => {
-                return differs(&key, &format!("the key {first}"));
+            (None, key) => self.key = key.map(|it| keys.place(&it)),
+            (Some(first), Some(key)) if key != keys.at(first) => {
+                return differs(&key, &format!("the key {}", keys.at(first)));
             }
             _ => {}
         }
+        let argument = split(begun, has_tuples)?.2;
         match function {
-            _ if function != self.function => return differs(event.value.text, begun.value.text),
-            Function::Read => self.value = value,
+            _ if function != self.function => differs(event.value.text, begun.value.text),
             // These may return the old or the new value.
-            Function::Delete | Function::Increment | Function::Decrement => {}
-            _ if value.is_nil() => {}
-            _ if canonical(value) != canonical(self.value) => {
-                return differs(value.text, self.value.text);
-            }
-            _ => {}
+            Function::Read | Function::Delete | Function::Increment | Function::Decrement => Ok(()),
+            _ if value.is_nil() || canonical(value) == canonical(argument) => Ok(()),
+            _ => differs(value.text, argument.text),
         }
-        Ok(())
     }
 }
 
@@ -145,14 +148,18 @@ fn function(form: &Form) -> Result<Function, Error> {
 
 /// Whether pairs are `[KEY VALUE]`, which Jepsen writes where it tests several keys. They are not
 /// if some write has a bare value, and no read asks for a key.
-fn has_tuples(events: &[Event]) -> bool {
-    let invoked = events.iter().filter(|it| it.kind == Kind::Invoke && it.client.is_some());
-    let invoked = invoked.filter(|it| it.key.is_none());
-    let mut shapes =
-        invoked.filter_map(|it| Some((function(&it.function).ok()?, it.value.pair().is_some())));
-    let is_bare =
-        |shape| matches!(shape, (Function::Write | Function::Add | Function::Append, false));
-    shapes.clone().any(|shape| shape == (Function::Read, true)) || !shapes.any(is_bare)
+fn has_tuples(events: &Events) -> Result<bool, Error> {
+    let mut has_bare = false;
+    for (at, ..) in events.of_clients().filter(|it| it.2 == Kind::Invoke) {
+        let event = events.get(at)?;
+        let function = function(&event.function).ok().filter(|_| event.key.is_none());
+        match (function, event.value.pair()) {
+            (Some(Function::Read), Some(_)) => return Ok(true),
+            (Some(Function::Write | Function::Add | Function::Append), None) => has_bare = true,
+            _ => {}
+        }
+    }
+    Ok(!has_bare)
 }
 
 /// The function, the key and the value.
@@ -191,28 +198,5 @@ fn all_or_none_have_keys(calls: &[Call]) -> Result<(), Error> {
          are values, pass --single-key",
         with.line
     );
-    Err(Error::new(without.line, problem))
-}
-
-/// Refuses the logs of several clients one after the other: an operation must not seem to follow
-/// one that, by its `:time`, began only after it had ended.
-fn in_order_of_time(events: &[Event<'_>]) -> Result<(), Error> {
-    // By client: when its open operation began, and the latest one that had ended before that line.
-    let (mut open, mut latest) = (BTreeMap::new(), None);
-    for event in events.iter().filter(|event| event.client.is_some()) {
-        let Some(time) = event.time else { continue };
-        if event.kind == Kind::Invoke {
-            open.insert(event.client, ((time, event.line), latest));
-        } else if let Some((begun, before)) = open.remove(&event.client) {
-            if let Some((start, line)) = before.filter(|(start, _)| time < *start) {
-                let problem = format!(
-                    "the operation ends at {time}, before that of line {line} begins at {start}; \
-                     allowed: lines in the order of `:time`"
-                );
-                return Err(Error::new(event.line, problem));
-            }
-            latest = latest.max(Some(begun));
-        }
-    }
-    Ok(())
+    Err(Error::new(without.line as usize, problem))
 }

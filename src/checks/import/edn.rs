@@ -2,7 +2,7 @@
 //! a form is its text, and collections also have parts. With colons as white space and `null` as
 //! `nil`, the same grammar reads JSON.
 
-use super::Error;
+use super::{Error, shorten};
 
 /// A value, and where it is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct Reader<'a> {
     text: &'a str,
     at: usize,
     line: usize,
-    is_json: bool,
+    pub is_json: bool,
 }
 
 impl<'a> Reader<'a> {
@@ -40,11 +40,21 @@ impl<'a> Reader<'a> {
             first_map.strip_prefix('{').and_then(|it| it.trim_start().strip_prefix('"'));
         let after_key = first_key.and_then(|it| it.split_once('"'));
         let is_json = after_key.is_some_and(|(_, it)| it.trim_start().starts_with(':'));
+        Reader::of(text, line, is_json)
+    }
+
+    /// For a part of a text whose kind is known.
+    pub fn of(text: &'a str, line: usize, is_json: bool) -> Reader<'a> {
         Reader { text, at: 0, line, is_json }
     }
 
     pub fn line(&self) -> usize {
         self.line
+    }
+
+    /// The bytes that were read.
+    pub fn position(&self) -> usize {
+        self.at
     }
 
     /// The next character that is not white space, a comma or in a comment.
@@ -139,7 +149,9 @@ impl<'a> Reader<'a> {
     fn map(&mut self, depth: usize) -> Result<Parts<'a>, Error> {
         let parts = self.parts('}', depth)?;
         match parts.last().filter(|_| parts.len() % 2 == 1) {
-            Some(last) => Err(Error::new(last.line, format!("`{}` has no value", last.text))),
+            Some(last) => {
+                Err(Error::new(last.line, format!("`{}` has no value", shorten(last.text))))
+            }
             None => Ok(Parts::Map(parts)),
         }
     }

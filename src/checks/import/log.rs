@@ -7,12 +7,27 @@
 
 use super::Error;
 use super::edn::{Form, Reader};
-use super::event::{Event, client, kind};
+use super::event::{Event, Events, client, kind};
+use super::source::Source;
 
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
-pub fn is_log(text: &str) -> bool {
-    LOGGERS.iter().any(|it| text.contains(it)) && text.lines().any(|it| logged(it).is_some())
+#[derive(Clone, Copy, PartialEq)]
+pub enum Format {
+    History,
+    Log,
+    /// A log that was written with `--logging-json`.
+    JsonLog,
+}
+
+/// The kind of log that begins with this text, if it is one.
+pub fn format(text: &str) -> Option<Format> {
+    let first = text.trim_start().lines().next().filter(|it| it.starts_with('{'));
+    if first.and_then(plain).is_some() {
+        return Some(Format::JsonLog);
+    }
+    let has_logger = LOGGERS.iter().any(|it| text.contains(it));
+    (has_logger && text.lines().any(|it| logged(it).is_some())).then_some(Format::Log)
 }
 
 /// The event in a line of a log. The same loggers also print other messages.
@@ -30,48 +45,58 @@ fn is_event(line: &str) -> bool {
     second.starts_with(':') && (first.parse::<u64>().is_ok() || first == ":nemesis")
 }
 
-/// Converts a log that was written with `--logging-json` to a plain one with the same lines.
-pub fn from_json(text: &str) -> Result<Option<String>, Error> {
-    let plain = |line: &str| {
-        let entry: serde_json::Value = serde_json::from_str(line).ok()?;
-        let message = entry["message"].as_str()?.lines().next().unwrap_or_default();
-        Some(format!("{}: {message}\n", entry["logger_name"].as_str()?))
-    };
-    let first = text.trim_start().lines().next().filter(|it| it.starts_with('{'));
-    if first.and_then(plain).is_none() {
-        return Ok(None);
-    }
-    let convert = |(number, line): (usize, &str)| match line.trim() {
-        "" => Ok("\n".to_string()),
-        _ => plain(line).ok_or_else(|| Error::unexpected(number, line, "a JSON log entry")),
-    };
-    (1..).zip(text.lines()).map(convert).collect::<Result<String, Error>>().map(Some)
+/// An entry of a JSON log as a line of a plain one.
+fn plain(line: &str) -> Option<String> {
+    let entry: serde_json::Value = serde_json::from_str(line).ok()?;
+    let message = entry["message"].as_str()?.lines().next().unwrap_or_default();
+    Some(format!("{}: {message}\n", entry["logger_name"].as_str()?))
 }
 
-pub fn events(text: &str, is_log: bool) -> Result<Vec<Event<'_>>, Error> {
-    let (mut events, mut may_continue) = (Vec::new(), false);
-    for (number, line) in (1..).zip(text.split_inclusive('\n')) {
-        let Some(line) = (if is_log { logged(line) } else { Some(line) }) else { continue };
-        let mut reader = Reader::new(line, number);
-        if reader.peek().is_none() || may_continue && !is_event(line) {
-            continue;
-        }
-        let mut next = || match reader.peek() {
-            Some(_) => reader.form(),
-            None if !line.ends_with('\n') => Err(Error::cut(number)),
-            None => Err(Error::unexpected(number, line.trim_end(), "CLIENT :TYPE :FUNCTION VALUE")),
+pub fn events(mut source: Source, format: Format) -> Result<Events, Error> {
+    let (mut events, mut may_continue) = (Events::default(), false);
+    while let Some(line) = source.rest().split_inclusive('\n').next() {
+        let (number, bytes) = (source.line(), line.len());
+        source.admit(bytes)?;
+        let converted = (format == Format::JsonLog).then(|| plain(line)).flatten();
+        let text = match format {
+            _ if line.trim().is_empty() => None,
+            Format::History => Some(line),
+            Format::Log => logged(line),
+            Format::JsonLog => {
+                let no_entry = || Error::unexpected(number, line.trim_end(), "a JSON log entry");
+                logged(converted.as_ref().ok_or_else(no_entry)?)
+            }
         };
-        let (client, name, function) = (client(&next()?)?, next()?, next()?);
-        // The nemesis prints any Java object.
-        let value = if client.is_some() { next()? } else { Form::word("nil", number) };
-        if reader.rest().is_empty() && !value.is_nil() && !line.ends_with([']', ')', '}', '"']) {
-            let problem = "unexpected end of file; if the value is complete, add a line break";
-            return Err(Error::new(number, problem.to_string()));
+        if let Some(text) = text.filter(|it| !may_continue || is_event(it))
+            && let Some((event, has_error)) = event(text, number)?
+        {
+            may_continue = has_error;
+            events.push(&event)?;
         }
-        // An error follows the value, and may have several lines.
-        may_continue = reader.rest().starts_with('\t') || !reader.rest().trim().is_empty();
-        let (line, kind) = (number, kind(&name)?);
-        events.push(Event { line, client, kind, function, key: None, value, time: None });
+        source.pass(bytes)?;
     }
     Ok(events)
+}
+
+/// None for a comment. Also returns whether an error follows the value: it may have several lines.
+fn event(line: &str, number: usize) -> Result<Option<(Event<'_>, bool)>, Error> {
+    let mut reader = Reader::of(line, number, false);
+    if reader.peek().is_none() {
+        return Ok(None);
+    }
+    let mut next = || match reader.peek() {
+        Some(_) => reader.form(),
+        None if !line.ends_with('\n') => Err(Error::cut(number)),
+        None => Err(Error::unexpected(number, line.trim_end(), "CLIENT :TYPE :FUNCTION VALUE")),
+    };
+    let (client, name, function) = (client(&next()?)?, next()?, next()?);
+    // The nemesis prints any Java object.
+    let value = if client.is_some() { next()? } else { Form::word("nil", number) };
+    if reader.rest().is_empty() && !value.is_nil() && !line.ends_with([']', ')', '}', '"']) {
+        let problem = "unexpected end of file; if the value is complete, add a line break";
+        return Err(Error::new(number, problem.to_string()));
+    }
+    let has_error = reader.rest().starts_with('\t') || !reader.rest().trim().is_empty();
+    let event = Event { line: number, client, kind: kind(&name)?, function, key: None, value };
+    Ok(Some((event, has_error)))
 }

@@ -12,13 +12,19 @@
 //!
 //! An operation that ended with `:info`, or not at all, has an unknown outcome: it may still be
 //! done. One that ended with `:fail` was certainly not done.
+//!
+//! The text is read once, and only keys and values are kept of it. With the limits on their size
+//! and on the number of rows, a history is judged within 4 GB.
 
 mod calls;
 mod edn;
 mod event;
+mod keys;
 mod log;
 mod model;
+mod order;
 mod sheet;
+mod source;
 pub mod table;
 #[cfg(test)]
 mod tests;
@@ -27,9 +33,14 @@ mod values;
 use crate::history::{Action, LOADER, Operation, Outcome, Value};
 use crate::sets::{SetAction, SetOperation};
 use model::Model;
-use std::borrow::Cow;
-use std::collections::BTreeMap;
-use std::marker::PhantomData;
+use source::Source;
+use std::io::Read;
+
+/// The most rows of a table, or events of Jepsen. An experiment records ten million operations, and
+/// adds the loaded values and the last reads.
+const ENTRIES_MAX: usize = 11_000_000;
+/// The most text that is kept: the keys of a table, or the functions, keys and values of events.
+const KEPT_BYTES: usize = 512 << 20;
 
 /// What is wrong with a file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -37,15 +48,18 @@ use std::marker::PhantomData;
 pub struct Error {
     pub line: usize,
     pub problem: String,
+    /// More text might have completed the item.
+    is_cut: bool,
 }
 
 impl Error {
     fn new(line: usize, problem: String) -> Error {
-        Error { line, problem }
+        Error { line, problem, is_cut: false }
     }
 
     fn cut(line: usize) -> Error {
-        Error::new(line, "unexpected end of file in the item that starts here".to_string())
+        let problem = "unexpected end of file in the item that starts here".to_string();
+        Error { line, problem, is_cut: true }
     }
 
     fn unexpected(line: usize, found: &str, allowed: &str) -> Error {
@@ -53,29 +67,43 @@ impl Error {
     }
 }
 
+fn beyond(most: usize, what: &str) -> String {
+    format!("found more than {most} {what}; allowed: at most {most}. Split the history by key")
+}
+
+/// Refuses the entry on this line, if the history has outgrown a limit with it.
+fn within_limits(line: usize, entries: usize, kept_bytes: usize) -> Result<(), Error> {
+    if entries > ENTRIES_MAX {
+        Err(Error::new(line, beyond(ENTRIES_MAX, "rows or events")))
+    } else if kept_bytes > KEPT_BYTES {
+        Err(Error::new(line, beyond(KEPT_BYTES, "bytes of keys and values")))
+    } else {
+        Ok(())
+    }
+}
+
 /// A history, and the names of what is only a number in it. In a table of ours numbers are names.
 #[derive(Debug, Default)]
-pub struct Imported<'a> {
+pub struct Imported {
     pub operations: Vec<Operation>,
     /// The operations on keys that are sets, for [`crate::sets::check`].
     pub sets: Vec<SetOperation>,
-    keys: BTreeMap<u32, String>,
+    keys: keys::Keys,
     values: values::Values,
     /// The data type of each key. None in a table.
     models: Vec<Model>,
     /// The line of each event. None in a table.
-    lines: Vec<usize>,
-    text: PhantomData<&'a str>,
+    lines: Vec<u32>,
 }
 
-impl<'a> Imported<'a> {
+impl Imported {
     /// Whether it was a table of ours, which says itself what was there before.
     pub fn is_table(&self) -> bool {
         self.lines.is_empty()
     }
 
     /// Lets each key of a history of others hold a value before the first event.
-    pub fn start_with(&mut self, text: &'a str) {
+    pub fn start_with(&mut self, text: &str) {
         let mut reader = edn::Reader::new(text, 0);
         let form = reader.form().ok().filter(|_| reader.peek().is_none());
         let form = form.unwrap_or(edn::Form::word(text, 0));
@@ -118,11 +146,11 @@ impl<'a> Imported<'a> {
 
     /// Empty where the history has a single key without a name.
     pub fn key(&self, key: u32) -> String {
-        self.keys.get(&key).cloned().unwrap_or_else(|| key.to_string())
+        self.keys.name(key).map_or_else(|| key.to_string(), String::from)
     }
 
     pub fn value(&self, value: Value) -> String {
-        self.values.name(value).cloned().unwrap_or_else(|| value.to_string())
+        self.values.name(value).map_or_else(|| value.to_string(), String::from)
     }
 
     pub fn time(&self, at_us: u64) -> String {
@@ -144,40 +172,30 @@ fn shorten(text: &str) -> String {
     }
 }
 
-/// Removes a byte order mark, and makes every line end a line feed.
-fn normalised(text: &str) -> Cow<'_, str> {
-    let text = text.trim_start_matches('\u{feff}');
-    match text.contains('\r') {
-        true => text.replace("\r\n", "\n").replace('\r', "\n").into(),
-        false => text.into(),
-    }
-}
-
 /// Reads a history in any supported format.
 ///
 /// # Errors
 /// With the line, what was found, and what is allowed.
-pub fn import(text: &str) -> Result<Imported<'_>, Error> {
-    read(text, false)
+pub fn import(text: &str) -> Result<Imported, Error> {
+    read(text.as_bytes(), false)
 }
 
-/// Like [`import`], but takes a pair in a Jepsen history for a value, never for `[KEY VALUE]`.
+/// Like [`import`], from the bytes of a file. `single_key`: a pair in a Jepsen history is a value,
+/// never `[KEY VALUE]`.
 ///
 /// # Errors
-/// With the line, what was found, and what is allowed.
-pub fn import_single_key(text: &str) -> Result<Imported<'_>, Error> {
-    read(text, true)
+/// Those of [`import`], also if the input cannot be read or is not text.
+pub fn read(mut input: impl Read, single_key: bool) -> Result<Imported, Error> {
+    parse(Source::new(&mut input, source::ITEM_BYTES)?, single_key)
 }
 
-fn read(text: &str, single_key: bool) -> Result<Imported<'static>, Error> {
-    let text = normalised(text);
-    if let Some(sheet) = sheet::Sheet::find(&text) {
-        return table::import(&sheet);
+fn parse(mut source: Source, single_key: bool) -> Result<Imported, Error> {
+    if let Some(sheet) = sheet::Sheet::find(&mut source)? {
+        return table::import(sheet, source);
     }
-    let text = log::from_json(&text)?.map_or(text, Cow::Owned);
-    let events = event::events(&text)?;
-    let lines = events.iter().map(|event| event.line).collect();
-    let mut imported = Imported { lines, ..Imported::default() };
-    model::convert(&calls::calls(&events, single_key)?, &mut imported)?;
+    let events = event::events(source)?;
+    let mut imported = Imported { lines: events.lines(), ..Imported::default() };
+    let calls = calls::calls(events, single_key, &mut imported.keys)?;
+    model::convert(&calls, &mut imported)?;
     Ok(imported)
 }

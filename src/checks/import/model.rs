@@ -1,12 +1,11 @@
 //! Infers the data type of each key of a Jepsen history, and converts calls to operations.
 
-use super::calls::{Call, Function};
+use super::calls::{Call, Calls, Function};
 use super::edn::Form;
 use super::values::{Values, content, element};
 use super::{Error, Imported};
 use crate::history::{Action, Operation, Suffix, Value};
 use crate::sets::{SetAction, SetOperation};
-use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Model {
@@ -17,69 +16,73 @@ pub enum Model {
     Set,
 }
 
-/// Fills in the keys, values and operations.
-pub fn convert(calls: &[Call], imported: &mut Imported) -> Result<(), Error> {
-    let (mut numbers, mut by_key) = (BTreeMap::new(), Vec::<Vec<&Call>>::new());
-    for call in calls {
-        let name = call.key.as_deref().unwrap_or_default();
-        let key = *numbers.entry(name).or_insert(by_key.len());
-        if key == by_key.len() {
-            imported.keys.insert(key as u32, name.to_string());
-            by_key.push(Vec::new());
-        }
-        by_key[key].push(call);
-    }
-    let usual = reads_collections(calls.iter()).unwrap_or_default();
-    let models: Vec<_> = by_key.iter().map(|calls| Model::of(calls, usual)).collect();
-    // A key that is only read is like the others, so that `0` or `[]` means empty.
-    let unwritten = models.iter().flatten().next().copied().unwrap_or(Model::Register);
-    imported.models = models.iter().map(|it| it.unwrap_or(unwritten)).collect();
-    for call in calls {
-        let key = numbers[call.key.as_deref().unwrap_or_default()];
-        if imported.models[key] == Model::Set {
-            let Call { client, invoked: invoked_us, ended: ended_us, outcome, .. } = *call;
-            let (key, action) = (key as u32, set_action(call, &mut imported.values)?);
+/// Fills in the numbers of keys, the values and the operations.
+pub fn convert(calls: &Calls, imported: &mut Imported) -> Result<(), Error> {
+    let is_nameless = calls.all.iter().any(|it| it.key.is_none());
+    let nameless = if is_nameless { imported.keys.place("") } else { 0 };
+    let key_of = |call: &Call| call.key.unwrap_or(nameless);
+    imported.models = models(calls, imported.keys.number(0..).len(), key_of)?;
+    imported.operations.reserve_exact(calls.all.len());
+    for call in &calls.all {
+        let (key, values) = (key_of(call), &mut imported.values);
+        let (Call { client, outcome, .. }, model) = (*call, imported.models[key as usize]);
+        let [invoked_us, ended_us] = [call.invoked, call.ended].map(u64::from);
+        if model == Model::Set {
+            let action = calls.with_value(call, |form| set_action(call, form, values))??;
             imported.sets.push(SetOperation { client, key, action, invoked_us, ended_us, outcome });
             continue;
         }
-        let action = imported.models[key].action(call, &mut imported.values)?;
         imported.operations.push(Operation {
-            client: call.client,
-            key: key as u32,
-            action,
+            client,
+            key,
+            action: calls.with_value(call, |form| model.action(call, form, values))??,
             version: None,
             is_update: false,
-            invoked_us: call.invoked,
-            ended_us: call.ended,
-            outcome: call.outcome,
+            invoked_us,
+            ended_us,
+            outcome,
         });
     }
     Ok(())
 }
 
-/// None if no read returned anything.
-fn reads_collections<'a>(mut calls: impl Iterator<Item = &'a Call<'a>>) -> Option<bool> {
-    let read =
-        calls.find(|it| it.function == Function::Read && it.has_value() && !it.value.is_nil());
-    read.map(|it| it.value.elements().is_some())
+fn models(calls: &Calls, keys: usize, key_of: impl Fn(&Call) -> u32) -> Result<Vec<Model>, Error> {
+    // Whether the first read that returned anything returned a collection: by key, and of all.
+    let (mut are_collections, mut usual) = (vec![None; keys], None);
+    for call in calls.all.iter().filter(|it| it.function == Function::Read && it.has_value()) {
+        let known = &mut are_collections[key_of(call) as usize];
+        if known.is_none() {
+            *known =
+                calls.with_value(call, |it| (!it.is_nil()).then(|| it.elements().is_some()))?;
+            usual = usual.or(*known);
+        }
+    }
+    let mut models = vec![None; keys];
+    for call in calls.all.iter().filter(|it| it.function != Function::Read) {
+        let key = key_of(call) as usize;
+        if matches!(models[key], None | Some(Model::Register)) {
+            let is_collection = are_collections[key].or(usual).unwrap_or_default();
+            models[key] = Some(Model::implied(calls, call, is_collection)?);
+        }
+    }
+    // A key that is only read is like the others, so that `0` or `[]` means empty.
+    let unwritten = models.iter().flatten().next().copied().unwrap_or(Model::Register);
+    Ok(models.iter().map(|it| it.unwrap_or(unwritten)).collect())
 }
 
 impl Model {
-    fn of(calls: &[&Call], others_read_collections: bool) -> Option<Model> {
-        let is_collection =
-            reads_collections(calls.iter().copied()).unwrap_or(others_read_collections);
-        let implied = calls.iter().find_map(|call| match call.function {
-            Function::Add if is_collection || call.value.integer().is_none() => Some(Model::Set),
-            Function::Remove => Some(Model::Set),
-            Function::Add | Function::Increment | Function::Decrement => Some(Model::Counter),
-            Function::Append if is_collection || !call.value.is_string() => Some(Model::List),
-            _ => None,
-        });
-        implied.or(calls.iter().any(|it| it.function != Function::Read).then_some(Model::Register))
+    fn implied(calls: &Calls, write: &Call, is_collection: bool) -> Result<Model, Error> {
+        let is = |test: fn(&Form) -> bool| calls.with_value(write, test);
+        Ok(match write.function {
+            Function::Add if is_collection || is(|it| it.integer().is_none())? => Model::Set,
+            Function::Remove => Model::Set,
+            Function::Add | Function::Increment | Function::Decrement => Model::Counter,
+            Function::Append if is_collection || is(|it| !it.is_string())? => Model::List,
+            _ => Model::Register,
+        })
     }
 
-    fn action(self, call: &Call, values: &mut Values) -> Result<Action, Error> {
-        let form = call.value;
+    fn action(self, call: &Call, form: &Form, values: &mut Values) -> Result<Action, Error> {
         let amount = || if form.is_nil() { Ok(1) } else { number(form) };
         Ok(match (call.function, self) {
             _ if !call.has_value() => Action::Read(Value::NOTHING),
@@ -109,7 +112,7 @@ impl Model {
     fn mismatch(self, call: &Call) -> Error {
         let problem =
             format!("cannot {:?}: other operations use this key as a {self:?}", call.function);
-        Error::new(call.line, problem.to_lowercase())
+        Error::new(call.line as usize, problem.to_lowercase())
     }
 
     pub fn value(self, form: &Form, values: &mut Values) -> Result<Value, Error> {
@@ -128,13 +131,13 @@ impl Model {
     }
 }
 
-fn set_action(call: &Call, values: &mut Values) -> Result<SetAction, Error> {
+fn set_action(call: &Call, form: &Form, values: &mut Values) -> Result<SetAction, Error> {
     Ok(match call.function {
-        Function::Add => SetAction::Add(values.of(call.value)),
-        Function::Remove => SetAction::Remove(values.of(call.value)),
-        Function::Read if !call.has_value() || call.value.is_nil() => SetAction::Read(Vec::new()),
+        Function::Add => SetAction::Add(values.of(form)),
+        Function::Remove => SetAction::Remove(values.of(form)),
+        Function::Read if !call.has_value() || form.is_nil() => SetAction::Read(Vec::new()),
         Function::Read => {
-            let elements = call.value.elements().ok_or_else(|| call.value.error("a set"))?;
+            let elements = form.elements().ok_or_else(|| form.error("a set"))?;
             SetAction::Read(elements.iter().map(|it| values.of(it)).collect())
         }
         _ => return Err(Model::Set.mismatch(call)),

@@ -1,13 +1,17 @@
 //! Reads the rows of a CSV history, however a spreadsheet or script saved it.
 
+use super::source::Source;
 use super::table::HEADER;
 use super::{Error, shorten};
 use csv::{ReaderBuilder, StringRecord};
+use quorate_schema::text::excerpt;
+use std::io::{self, Read};
 
 const COLUMNS: usize = 7;
 const SEPARATORS: [char; 5] = [',', ';', '\t', '|', ' '];
 /// Titles and comments may precede the header.
 const HEADER_WITHIN_LINES: usize = 100;
+const HEADER_BYTES: usize = 1 << 20;
 
 #[derive(Clone, Copy)]
 pub struct Cell<'a> {
@@ -35,19 +39,34 @@ fn is_word(text: &str, word: &str) -> bool {
     text == word || letters.eq(word.chars().filter(|it| *it != '_'))
 }
 
-/// A table from its header on.
-pub struct Sheet<'a> {
-    text: &'a str,
+/// Lends the rest of a source to the CSV reader, which reads ahead.
+struct Feed<'a> {
+    source: Source<'a>,
+    given: usize,
+}
+
+impl Read for Feed<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let bytes = (&self.source.rest().as_bytes()[self.given..]).read(buffer)?;
+        self.given += bytes;
+        Ok(bytes)
+    }
+}
+
+/// The header of a table.
+pub struct Sheet {
+    header: String,
     line: usize,
     separator: char,
 }
 
-impl<'a> Sheet<'a> {
-    /// The header is the first of the lines that name the most columns.
-    pub fn find(text: &'a str) -> Option<Sheet<'a>> {
-        let (mut rest, mut most, mut found) = (text, 0, None);
+impl Sheet {
+    /// Moves to the header, which is the first of the lines that name the most columns.
+    pub fn find(source: &mut Source) -> Result<Option<Sheet>, Error> {
+        let (text, mut start, mut most, mut found) = (source.rest(), 0, 0, None);
         for (line, header) in (1..=HEADER_WITHIN_LINES).zip(text.split_inclusive('\n')) {
-            for separator in SEPARATORS.into_iter().filter(|_| !header.contains('{')) {
+            let may_be_one = header.len() <= HEADER_BYTES && !header.contains('{');
+            for separator in SEPARATORS.into_iter().filter(|_| may_be_one) {
                 // Jepsen's `:key` and `"key":` are no columns.
                 let cells = || header.split(separator).filter(|it| !it.contains(':'));
                 let named = HEADER.split(',').filter(|name| cells().any(|it| is_word(it, name)));
@@ -55,34 +74,42 @@ impl<'a> Sheet<'a> {
                 // Prose in a log may have some of these words.
                 let enough = if separator == ' ' { COLUMNS } else { 2 };
                 if named >= enough && named > most {
-                    (most, found) = (named, Some(Sheet { text: rest, line, separator }));
+                    let header = excerpt(header.trim_end());
+                    (most, found) = (named, Some((start, Sheet { header, line, separator })));
                 }
             }
-            rest = &rest[header.len()..];
+            start += header.len();
         }
-        found
+        found.map(|(start, sheet)| source.pass(start).map(|()| sheet)).transpose()
     }
 
     /// Passes the cells of each row, in the order of [`HEADER`].
     pub fn for_each(
         &self,
+        source: Source,
         mut each: impl FnMut([Cell; COLUMNS]) -> Result<(), Error>,
     ) -> Result<(), Error> {
         let mut builder = ReaderBuilder::new();
         builder.delimiter(self.separator as u8).flexible(true);
         let (mut reader, mut row) =
-            (builder.from_reader(self.text.as_bytes()), StringRecord::new());
+            (builder.from_reader(Feed { source, given: 0 }), StringRecord::new());
         let unreadable = |error: csv::Error| Error::new(self.line, error.to_string());
         let header = reader.headers().map_err(unreadable)?.clone();
-        let places = self.places(&header)?;
+        let (places, mut start) = (self.places(&header)?, 0);
         loop {
-            let start = reader.position().clone();
-            if !reader.read_record(&mut row).map_err(unreadable)? {
+            let bytes = (reader.position().byte() - start) as usize;
+            start += bytes as u64;
+            reader.get_mut().source.pass(bytes)?;
+            reader.get_mut().given -= bytes;
+            let has_row = reader.read_record(&mut row).map_err(unreadable)?;
+            let (bytes, text) =
+                ((reader.position().byte() - start) as usize, &reader.get_ref().source);
+            text.admit(bytes)?;
+            if !has_row {
                 return Ok(());
             }
-            let padded = &self.text[start.byte() as usize..reader.position().byte() as usize];
-            let source = padded.trim_start_matches('\n');
-            let line = self.line + start.line() as usize - 1 + padded.len() - source.len();
+            let source = text.rest()[..bytes].trim_start_matches('\n');
+            let line = text.line() + bytes - source.len();
             let is_blank_from = |place| row.iter().skip(place).all(|it| it.trim().is_empty());
             // Concatenated files repeat the header.
             if is_blank_from(0) || row == header {
@@ -96,7 +123,7 @@ impl<'a> Sheet<'a> {
             if is_short && !source.ends_with('\n') {
                 return Err(Error::cut(line));
             } else if is_short || !is_blank_from(header.len()) {
-                return Err(Error::unexpected(line, source.trim_end(), self.header()));
+                return Err(Error::unexpected(line, source.trim_end(), &self.header));
             }
             each(std::array::from_fn(|column| Cell {
                 text: unpadded(&row[places[column]]),
@@ -104,10 +131,6 @@ impl<'a> Sheet<'a> {
                 column,
             }))?;
         }
-    }
-
-    fn header(&self) -> &str {
-        self.text.lines().next().unwrap_or_default()
     }
 
     fn places(&self, header: &StringRecord) -> Result<Vec<usize>, Error> {
@@ -119,7 +142,7 @@ impl<'a> Sheet<'a> {
                 _ => "appears twice",
             };
             let allowed = format!("{HEADER} in any order, but `{name}` {problem}");
-            Err(Error::unexpected(self.line, self.header(), &allowed))
+            Err(Error::unexpected(self.line, &self.header, &allowed))
         };
         HEADER.split(',').map(place).collect()
     }

@@ -12,10 +12,11 @@
 //! version. In the tables of other programs, keys and values may be any text.
 
 use super::sheet::{Cell, Sheet};
+use super::source::Source;
 use super::values::{Values, integer};
-use super::{Error, Imported, normalised};
+use super::{Error, Imported, within_limits};
 use crate::history::{Action, LAST_READER, LOADER, Operation, Outcome, Value};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
 /// The first line.
@@ -69,36 +70,24 @@ pub fn append(text: &mut String, operation: &Operation) {
     let _ = writeln!(text, ",{key},{word},{value},{invoked_us},{ended_us},{outcome}");
 }
 
-/// Reads a whole table.
-///
-/// # Errors
-/// With the line, the column, what was found, and what is allowed.
-pub fn read(text: &str) -> Result<Vec<Operation>, Error> {
-    let text = normalised(text);
-    let no_header = || Error::unexpected(1, text.lines().next().unwrap_or_default(), HEADER);
-    Ok(import(&Sheet::find(&text).ok_or_else(no_header)?)?.operations)
-}
-
-pub(super) fn import(sheet: &Sheet) -> Result<Imported<'static>, Error> {
+pub(super) fn import(sheet: Sheet, source: Source) -> Result<Imported, Error> {
     let mut imported = Imported::default();
     let Imported { operations, values, keys, .. } = &mut imported;
-    // The rows of each key that is not a small number.
-    let mut named: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+    // For each row, whether its key is a position among the names, and not a small number.
+    let mut are_named = Vec::new();
     let mut last_read = None;
     // Rows with the number 0, and whether some read spells a missing value differently.
     let (mut zeros, mut has_missing) = (Vec::new(), false);
-    sheet.for_each(|cells| {
+    sheet.for_each(source, |cells| {
         let (mut operation, key) = (row(cells, values)?, cells[1]);
-        let mut name = None;
-        match number(key)?.and_then(|it| it.try_into().ok()) {
-            Some(number) => operation.key = number,
-            None if key.text.is_empty() => return Err(key.error("a number or a name")),
-            None => {
-                named.entry(key.text.to_string()).or_default().push(operations.len());
-                name = Some(Value::of(key.text.as_bytes()));
-            }
+        let number = number(key)?.and_then(|it| it.try_into().ok());
+        if key.text.is_empty() {
+            return Err(key.error("a number or a name"));
         }
-        let place = Some((operation.client, operation.key, name, operation.invoked_us));
+        operation.key = number.unwrap_or_else(|| keys.place(key.text));
+        are_named.push(number.is_none());
+        within_limits(key.line, are_named.len(), keys.bytes)?;
+        let place = Some((operation.client, operation.key, number, operation.invoked_us));
         last_read = match operation.action {
             Action::Sibling(_) if last_read != place => {
                 let allowed = "directly behind the read that returned it";
@@ -119,12 +108,12 @@ pub(super) fn import(sheet: &Sheet) -> Result<Imported<'static>, Error> {
         operations.push(operation);
         Ok(())
     })?;
-    if !named.is_empty() {
-        let taken: BTreeSet<u32> = operations.iter().map(|it| it.key).collect();
-        for ((name, rows), key) in named.into_iter().zip((0..).filter(|it| !taken.contains(it))) {
-            rows.into_iter().for_each(|row| operations[row].key = key);
-            keys.insert(key, name);
-        }
+    if are_named.contains(&true) {
+        let numbered = operations.iter().zip(&are_named).filter(|(_, is_named)| !**is_named);
+        let taken: BTreeSet<u32> = numbered.map(|(it, _)| it.key).collect();
+        let numbers = keys.number((0..).filter(|it| !taken.contains(it)));
+        let named = operations.iter_mut().zip(&are_named).filter(|(_, is_named)| **is_named);
+        named.for_each(|(it, _)| it.key = numbers[it.key as usize]);
     }
     if has_missing {
         keep_zeros(operations, &zeros, values);

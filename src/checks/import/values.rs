@@ -7,16 +7,16 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 #[derive(Debug, Default)]
-pub struct Values(BTreeMap<Value, String>);
+pub struct Values(BTreeMap<Value, Box<str>>);
 
 impl Values {
-    pub fn name(&self, value: Value) -> Option<&String> {
-        self.0.get(&value)
+    pub fn name(&self, value: Value) -> Option<&str> {
+        self.0.get(&value).map(|name| &**name)
     }
 
     pub fn named(&mut self, value: Value, text: &str) -> Value {
         if value != Value::NOTHING {
-            self.0.entry(value).or_insert_with(|| shorten(text));
+            self.0.entry(value).or_insert_with(|| shorten(text).into());
         }
         value
     }

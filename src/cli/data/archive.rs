@@ -20,10 +20,12 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::fs::File;
-use std::io::Write;
+use std::io::{Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+/// Enough for millions of parts.
+const MANIFEST_BYTES: u64 = 1 << 30;
 const WHOLE_FORMAT: u64 = 1;
 const PARTIAL_FORMAT: u64 = 2;
 /// The manifest is rewritten once the parts that it lacks have so many times its size. So its cost
@@ -151,7 +153,7 @@ impl Archive {
 
     pub fn open(folder: &Path) -> anyhow::Result<Archive> {
         let path = folder.join(MANIFEST);
-        let manifest = parse_manifest(&crate::cli::read_bytes(&path)?);
+        let manifest = parse_manifest(crate::cli::open(&path)?);
         let manifest = manifest.with_context(|| path.display().to_string())?;
         Ok(Archive::new(folder, manifest))
     }
@@ -269,7 +271,8 @@ impl Archive {
     /// Checks one part, and returns its keys and records.
     pub fn read_part(&self, index: usize) -> anyhow::Result<Vec<(Bytes, Record)>> {
         let path = self.part_path(index);
-        let records = parse_part(&self.manifest.parts[index], &crate::cli::read_bytes(&path)?);
+        let packed = std::fs::read(&path).with_context(|| crate::cli::cannot_read(&path))?;
+        let records = parse_part(&self.manifest.parts[index], &packed);
         records.with_context(|| format!("{} is damaged", path.display()))
     }
 }
@@ -283,9 +286,9 @@ fn hash_manifest(manifest: &mut Value) -> String {
     sha256(manifest.to_string().as_bytes())
 }
 
-fn parse_manifest(text: &[u8]) -> anyhow::Result<Manifest> {
-    let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
-    let mut document: Value = serde_json::from_slice(text).context("damaged")?;
+fn parse_manifest(input: impl Read) -> anyhow::Result<Manifest> {
+    let text = quorate_schema::text::read(input, MANIFEST_BYTES).context("damaged")?;
+    let mut document: Value = serde_json::from_str(&text).context("damaged")?;
     let format = document["format"].as_u64().context("damaged: it names no `format`")?;
     ensure!(
         (WHOLE_FORMAT..=PARTIAL_FORMAT).contains(&format),

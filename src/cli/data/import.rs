@@ -9,9 +9,10 @@ use super::session::{Session, TransferArgs, now_ms};
 use super::writer::Writer;
 use crate::cli::print_result;
 use anyhow::{Context, ensure};
+use quorate_schema::text::Text;
 use quorate_strategies::conflict::{Payload, SET_CONTENT_TYPE};
 use serde_json::json;
-use std::io::{BufRead, BufReader, Read};
+use std::io::BufRead;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -32,16 +33,9 @@ pub struct Args {
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    let input: Box<dyn Read + Send> = if args.file.as_os_str() == "-" {
-        Box::new(std::io::stdin())
-    } else {
-        let file = std::fs::File::open(&args.file);
-        Box::new(file.with_context(|| format!("cannot read {}", args.file.display()))?)
-    };
+    let mut input = Text::new(crate::cli::open(&args.file)?);
     let (json, default_ttl) = (args.transfer.access.json, args.default_ttl);
     args.transfer.run(move |session| {
-        let mut decoder = encoding_rs_io::DecodeReaderBytesBuilder::new();
-        let mut input = BufReader::new(decoder.utf8_passthru(true).strip_bom(true).build(input));
         let (keys, expired) = import(session, &mut input, default_ttl)?;
         let skipped = if expired > 0 { format!("; {expired} had expired") } else { String::new() };
         let text = || format!("imported {keys} keys{skipped}\n");

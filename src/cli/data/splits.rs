@@ -3,10 +3,11 @@
 use super::lines;
 use crate::cli::{print, say};
 use anyhow::{Context, anyhow, ensure};
+use quorate_schema::text::Text;
 use quorate_strategies::partitioning::{RANGES_MAX, key_of_text, splits_of};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
-use std::io::{BufRead, BufReader, Read};
+use std::io::BufRead;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -35,14 +36,7 @@ const LONGEST_KEY: usize = 65_000;
 const FORMS: &str = "a key on each line, or a JSON object on each line";
 
 pub fn run(Args { file, ranges }: Args) -> anyhow::Result<ExitCode> {
-    let input: Box<dyn Read> = if file.as_os_str() == "-" {
-        Box::new(std::io::stdin())
-    } else {
-        let opened = std::fs::File::open(&file);
-        Box::new(opened.with_context(|| format!("cannot read {}", file.display()))?)
-    };
-    let mut decoder = encoding_rs_io::DecodeReaderBytesBuilder::new();
-    let keys = sample(BufReader::new(decoder.utf8_passthru(true).strip_bom(true).build(input)))?;
+    let keys = sample(Text::new(crate::cli::open(&file)?))?;
     let (count, splits) = (keys.len(), splits_of(keys, ranges));
     ensure!(count >= 2, "found {count} different keys; allowed: at least 2, one per line");
     let made = splits.len() + 1;

@@ -13,9 +13,11 @@ use quorate_laboratory::parse::Source;
 use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
 use quorate_laboratory::spec::Phases;
-use quorate_workloads::{Properties, Workload};
+use quorate_schema::text::excerpt;
+use quorate_workloads::{Properties, Workload, WorkloadError};
 use serde_json::{Value, json};
 use std::ffi::OsString;
+use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -59,6 +61,9 @@ pub(super) struct Options {
     /// Operations per second; also -target
     #[arg(long, value_name = "N")]
     target: Option<String>,
+    /// Draw the requests of an earlier run; also -p seed=N [default: a new seed]
+    #[arg(long, value_name = "N")]
+    seed: Option<String>,
     /// Print the rate, the p99 and the errors every 10 s, or as `status.interval` says
     #[arg(short = 's')]
     status: bool,
@@ -92,6 +97,15 @@ fn options_help() -> clap::builder::StyledStr {
     Options::command().help_template("{all-args}").disable_help_flag(true).render_help()
 }
 
+/// Without a new one, each run would ask for the keys that the last one has left in the caches.
+fn seed(properties: &mut Properties) -> Result<u64, WorkloadError> {
+    let Some(text) = properties.take("seed") else {
+        return Ok(RandomState::new().hash_one("a new seed") >> 32);
+    };
+    let message = || format!("found `{}`; allowed: a whole number from 0", excerpt(&text));
+    text.parse().map_err(|_| properties.error("seed", message()))
+}
+
 impl Options {
     fn properties(&self) -> anyhow::Result<Properties> {
         let mut all = Properties::default();
@@ -103,9 +117,12 @@ impl Options {
             all.set(name, value);
         }
         let runs = self.phase.as_ref().map(|phase| (phase == "run").to_string());
-        for (name, value) in
-            [("threadcount", &self.threads), ("target", &self.target), ("dotransactions", &runs)]
-        {
+        for (name, value) in [
+            ("threadcount", &self.threads),
+            ("target", &self.target),
+            ("dotransactions", &runs),
+            ("seed", &self.seed),
+        ] {
             if let Some(value) = value {
                 all.set(name, value);
             }
@@ -117,6 +134,7 @@ impl Options {
     fn experiment(&self, properties: &mut Properties) -> anyhow::Result<Value> {
         let mut spec = json!({
             "name": "ycsb",
+            "seed": seed(properties)?,
             "target": self.store,
             "phases": {"warm_up_s": 0},
             "retry_disturbed": 0,
@@ -217,6 +235,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         list(&plan, &[])?;
         return Ok(ExitCode::SUCCESS);
     }
+    say(format!("seed {0}; `--seed {0}` draws these requests again", plan.spec.seed));
     let options = run::Options { out: options.out, keep_data: false, resume: None, build: BUILD };
     let Some((summary, code)) = perform(&plan, &options)? else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));

@@ -32,8 +32,9 @@ impl Format {
     pub fn lines(&self, trial: &Trial) -> String {
         let all = trial.operations.iter().map(|it| it.outcomes);
         let total: u64 = all.map(|it| it.acknowledged + it.failed + it.unknown).sum();
-        let mut text = format!("[OVERALL], RunTime(ms), {:.0}\n", trial.measured_s * 1e3);
-        text += &format!("[OVERALL], Throughput(ops/sec), {:?}\n", total as f64 / trial.measured_s);
+        let run_time_s = trial.run_time_s.unwrap_or(trial.measured_s);
+        let mut text = format!("[OVERALL], RunTime(ms), {:.0}\n", run_time_s * 1e3);
+        text += &format!("[OVERALL], Throughput(ops/sec), {:?}\n", total as f64 / run_time_s);
         for operation in &trial.operations {
             let name = operation.kind.to_uppercase().replace('_', "-");
             if self.shows_service {

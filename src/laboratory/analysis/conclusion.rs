@@ -56,6 +56,7 @@ pub fn conclude(
         seed: planned.seed,
         records: planned.records,
         measured_s,
+        run_time_s: planned.workload.client.as_ref().map(|_| measured.run_time_s),
         cut: seen.cut,
         disturbed: seen.machine.map(|it| it.disturbances()).unwrap_or_default(),
         operations,

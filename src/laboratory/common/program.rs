@@ -3,7 +3,7 @@
 
 use super::python;
 use quorate_platform::this_program;
-use quorate_schema::internal::{FILE_BYTES, read_at_most};
+use quorate_schema::internal::FILE_BYTES;
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
@@ -25,9 +25,9 @@ pub fn arguments() -> Vec<OsString> {
 /// Reads all of standard input, and keeps it for the record of the command.
 ///
 /// # Errors
-/// If it is too long, or not UTF-8.
+/// If it is too long, or not text.
 pub fn read_input() -> std::io::Result<String> {
-    let text = std::io::read_to_string(&read_at_most(std::io::stdin(), FILE_BYTES)?[..])?;
+    let text = quorate_schema::text::read(std::io::stdin(), FILE_BYTES)?;
     Ok(INPUT.get_or_init(|| text).clone())
 }
 

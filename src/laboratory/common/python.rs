@@ -61,7 +61,11 @@ impl PythonFile {
             return Err(format!("found {path:?}; allowed: a Python file, such as `detector.py`"));
         }
         let bytes = File::open(path).and_then(|it| read_at_most(it, MOST_BYTES));
-        let text = bytes.and_then(|it| std::io::read_to_string(&it[..]));
+        // Its hash is that of the file, so the decoded text serves only to name invalid bytes.
+        let text = bytes.and_then(|it| {
+            quorate_schema::text::read(&it[..], MOST_BYTES)?;
+            std::io::read_to_string(&it[..])
+        });
         let text = text.map_err(|error| format!("cannot read {}: {error}", path.display()))?;
         Ok(PythonFile { path: path.to_path_buf(), text })
     }

@@ -85,6 +85,7 @@ fn add_result(sum: &mut LoadResult, other: LoadResult) {
     add_latencies(&mut sum.schedule.lag, &other.schedule.lag);
     sum.schedule.unsent += other.schedule.unsent;
     sum.measured_s = sum.measured_s.max(other.measured_s);
+    sum.run_time_s = sum.run_time_s.max(other.run_time_s);
     sum.phase_us.end = sum.phase_us.end.max(other.phase_us.end);
     sum.saturated |= other.saturated;
     sum.seconds.extend(other.seconds);

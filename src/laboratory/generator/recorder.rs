@@ -60,6 +60,8 @@ pub enum Outcome<'a> {
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct LoadResult {
     pub measured_s: f64,
+    /// The same, but up to the last answer that counts in it.
+    pub run_time_s: f64,
     #[serde(with = "crate::generator::transfer")]
     pub operations: Vec<OperationResult>,
     #[serde(with = "crate::generator::transfer")]
@@ -103,6 +105,8 @@ pub struct Recorder {
     tenth: u64,
     /// Acknowledgements during the measured phase, also of what was asked before it.
     served: u64,
+    /// Of a measured operation.
+    last_answer_ns: u64,
     /// None: they are not kept.
     ended: Option<Ended>,
     /// That of the writes, and that of the reads.
@@ -143,6 +147,7 @@ impl Recorder {
             steps: Steps::default(),
             tenth: 0,
             served: 0,
+            last_answer_ns: 0,
             ended: None,
             backlogs: [warm_up_ns; 2].map(Backlog::new),
             intervals: None,
@@ -234,6 +239,7 @@ impl Recorder {
             window.record(outcome, response_us, service_us);
         }
         if is_measured {
+            self.last_answer_ns = self.last_answer_ns.max(done.answered_ns);
             let kind = self.kinds.entry(done.kind).or_insert_with(KindRecord::new);
             kind.count(outcome);
             let [due, second] = [done.intended_ns, done.answered_ns]
@@ -321,6 +327,7 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.5) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
+        let run_time_ns = self.last_answer_ns.saturating_sub(self.warm_up_ns).max(measured_ns);
         // Only a short pause of the load generator excuses what it has pushed beyond the end.
         if paced.lag.value_at_quantile(0.75) > LATE_US / 5 {
             self.backlogs.iter_mut().for_each(|it| it.held_back = 0);
@@ -346,6 +353,7 @@ impl Recorder {
         };
         LoadResult {
             measured_s: measured_ns as f64 / NS_PER_S as f64,
+            run_time_s: run_time_ns as f64 / NS_PER_S as f64,
             operations: self.kinds.into_iter().map(operation).collect(),
             by_node,
             series: complete(self.series, &self.steps, measured_ns),

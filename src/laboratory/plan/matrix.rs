@@ -314,6 +314,7 @@ fn resolve(
         notes.extend(stage::learn(source, &mut cell)?);
     }
     validate::fields(source, &cell, axes)?;
+    notes.extend(validate::links(source, &cell, axes)?);
     let Experiment { base: mut spec, extras, .. } = cell;
     clients::settle_load(source, &mut spec, &extras.load, axes)?;
     let mut workload = workload::resolve(source, &mut spec, axes)?;

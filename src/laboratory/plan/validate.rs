@@ -137,6 +137,11 @@ pub fn fields(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), S
     check(spec).and_then(|()| centers::check(spec)).map_err(|refused| refuse(source, axes, refused))
 }
 
+/// Returns a note on the pairs of data centres that may lack a link, and do.
+pub fn links(source: &Source, spec: &Spec, axes: &Matrix) -> Result<Option<String>, SpecError> {
+    centers::check_pairs(spec, source.is_of_a_run()).map_err(|it| refuse(source, axes, it))
+}
+
 /// Only sorted tables are compacted. A strategy that stands beside an axis of engines is for the
 /// cells that have them; where it is what tells cells apart, those without tables would be twins.
 fn compaction(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {

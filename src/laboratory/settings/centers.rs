@@ -85,6 +85,13 @@ impl Links {
         Ok(Links { locations: cluster.node_locations(), one_way_us })
     }
 
+    /// The pairs that a list of links leaves out.
+    fn missing<'a>(&self, centers: &'a [String]) -> Vec<[&'a String; 2]> {
+        let later = |(at, a): (usize, &'a String)| centers[at + 1..].iter().map(move |b| [a, b]);
+        let pairs = centers.iter().enumerate().flat_map(later).filter(|_| !self.is_empty());
+        pairs.filter(|&[a, b]| !self.one_way_us.contains_key(&(a.clone(), b.clone()))).collect()
+    }
+
     /// Adds the delays to the conditions of all nodes. Those that have joined are in the last data
     /// centre.
     pub fn add_to(&self, all: &mut [Conditions]) {
@@ -99,6 +106,20 @@ impl Links {
             }));
         }
     }
+}
+
+/// Refuses links that leave out a pair which requests cross: clients choose coordinators in their
+/// own data centre. Returns a note on other pairs. `is_recorded`: a run must stay as it was.
+pub(crate) fn check_pairs(spec: &Spec, is_recorded: bool) -> Result<Option<String>, OutOfRange> {
+    let (centers, home) = (spec.cluster.centers(), spec.load.data_center.as_ref());
+    let missing = Links::of(&spec.cluster).missing(&centers);
+    let names = Vec::from_iter(missing.iter().map(|[a, b]| format!("{a}-{b}"))).join(", ");
+    if !is_recorded && missing.iter().any(|pair| home.is_none_or(|it| pair.contains(&it))) {
+        let allowed =
+            "a round-trip time for each pair of data centres; add these, with 0ms for none";
+        return Err(OutOfRange::new("cluster.links", format!("no link for {names}"), allowed));
+    }
+    Ok((!missing.is_empty()).then(|| format!("note: `cluster.links` adds no delay to {names}")))
 }
 
 pub(crate) fn known(centers: &[String]) -> String {

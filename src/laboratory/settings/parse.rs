@@ -8,7 +8,7 @@ use super::extras::{Experiment, ExperimentExtras};
 use super::python::Paths;
 use super::spec::{ClusterSpec, Load, LoadMode, Phases, Spec};
 use crate::common::error::SpecError;
-use quorate_schema::internal::read_file;
+use quorate_schema::text::read_file;
 use quorate_schema::yaml;
 use quorate_schema::yaml::{Malformed, place};
 use quorate_workloads::Workload;
@@ -30,7 +30,7 @@ pub struct Source {
 impl Source {
     pub fn read(path: &Path) -> Result<Source, SpecError> {
         let file = path.display().to_string();
-        match read_file(path).and_then(|bytes| std::io::read_to_string(&bytes[..])) {
+        match read_file(path) {
             Ok(text) => Ok(Source { file, text }),
             Err(error) => Err(SpecError {
                 file,
@@ -44,6 +44,11 @@ impl Source {
     /// Where the paths in the file begin.
     pub fn folder(&self) -> &Path {
         Path::new(&self.file).parent().unwrap_or(Path::new(""))
+    }
+
+    /// Whether it is the file that a run has saved.
+    pub(crate) fn is_of_a_run(&self) -> bool {
+        Path::new(&self.file).ends_with("spec.yaml") && self.folder().join("run.json").is_file()
     }
 
     /// An error at the field that `path` names, such as `load.rate` or `targets[2].kind`.

@@ -77,14 +77,15 @@ pub fn note_settings(
 fn differences(before: &Path, after: &Path) -> Result<(Vec<Obstacle>, Vec<String>), ReportError> {
     let read = |folder: &Path| {
         let path = folder.join(files::SPEC);
-        let text = std::fs::read_to_string(&path).map_err(ReportError::io("read", &path))?;
+        let text =
+            quorate_schema::text::read_file(&path).map_err(ReportError::io("read", &path))?;
         let mut settings = BTreeMap::new();
         flatten(&serde_yaml::from_str(&text).unwrap_or_default(), "", &mut settings);
         Ok::<_, ReportError>(settings)
     };
     let draw_rings = [before, after].map(|folder| {
-        let info = std::fs::read(folder.join(files::RUN)).unwrap_or_default();
-        serde_json::from_slice::<Value>(&info).ok()?["draws_rings"].as_bool()
+        let info = files::read(&folder.join(files::RUN)).ok()?;
+        serde_json::from_str::<Value>(&info).ok()?["draws_rings"].as_bool()
     });
     let (before, after) = (read(before)?, read(after)?);
     let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();

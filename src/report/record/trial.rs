@@ -232,6 +232,9 @@ pub struct Trial {
     pub records: u64,
     /// Length of the measured phase.
     pub measured_s: f64,
+    /// Only for a YCSB file: from the start of that phase to the last answer that counts in it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run_time_s: Option<f64>,
     /// The run was interrupted in the middle of it: shorter than it was meant to be.
     #[serde(default)]
     pub cut: bool,

@@ -41,7 +41,7 @@ pub mod answer {
 
 /// The history of a trial as a file: the table that `quorate check` reads, compressed.
 pub mod history {
-    pub use crate::store::history::{pack, text};
+    pub use crate::store::history::pack;
 }
 
 /// Hardware and utilisation of each host, for trials that ran on several machines.

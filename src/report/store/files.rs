@@ -1,10 +1,14 @@
-//! Names of the files of a run, and writing that leaves no half file under a final name.
+//! Names of the files of a run, their limit, and writing that leaves no half file.
 
 use crate::error::ReportError;
+use quorate_schema::internal::too_large;
 use serde::Serialize;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+
+/// The limit of each file but the logs.
+const RUN_FILE_BYTES: u64 = 1 << 30;
 
 pub(crate) const SPEC: &str = "spec.yaml";
 pub(crate) const RUN: &str = "run.json";
@@ -32,6 +36,19 @@ pub(crate) const PAGE: &str = "report.html";
 pub(crate) const TABLE_MARKDOWN: &str = "table.md";
 pub(crate) const TABLE_LATEX: &str = "table.tex";
 pub(crate) const SUMMARY: &str = "summary.txt";
+
+/// Refuses a file beyond the limit without reading it.
+pub(crate) fn open(path: &Path) -> Result<fs::File, ReportError> {
+    let opened = fs::File::open(path).and_then(|file| match file.metadata()?.len() {
+        ..=RUN_FILE_BYTES => Ok(file),
+        _ => Err(too_large(RUN_FILE_BYTES)),
+    });
+    opened.map_err(ReportError::io("read", path))
+}
+
+pub(crate) fn read(path: &Path) -> Result<String, ReportError> {
+    quorate_schema::text::read(open(path)?, RUN_FILE_BYTES).map_err(ReportError::io("read", path))
+}
 
 /// Writes `bytes` beside `path` under a hidden name, syncs, and renames: a reader sees the old
 /// contents or the new ones, also after a crash.

@@ -62,7 +62,7 @@ pub(crate) fn encode_intervals<'a, H: Borrow<Latencies>>(
 
 /// Reads a log back: each tag with its histogram. Lines with the same tag are added up.
 pub(crate) fn read(path: &Path) -> Result<BTreeMap<String, Latencies>, ReportError> {
-    let text = std::fs::read(path).map_err(ReportError::io("read", path))?;
+    let text = super::files::read(path)?.into_bytes();
     let mut histograms = BTreeMap::new();
     for (index, line) in text.split_inclusive(|byte| *byte == b'\n').enumerate() {
         let damaged = |found: String| damaged(path, index, found);
@@ -99,7 +99,7 @@ impl Lines {
         if !path.is_file() {
             return Ok(Self::default());
         }
-        let text = std::fs::read(path).map_err(ReportError::io("read", path))?;
+        let text = super::files::read(path)?.into_bytes();
         let (mut lines, mut start_ms) = (BTreeMap::new(), None);
         for (index, line) in text.split_inclusive(|byte| *byte == b'\n').enumerate() {
             match IntervalLogIterator::new(line).next() {

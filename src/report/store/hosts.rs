@@ -61,6 +61,6 @@ pub fn read(run: &Path, trial: &str) -> Result<Vec<HostUse>, ReportError> {
     if !path.exists() {
         return Ok(Vec::new());
     }
-    let hosts = std::fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    let hosts = serde_json::from_str(&files::read(&path)?).map_err(std::io::Error::from);
     hosts.map_err(ReportError::io("read", &path))
 }

@@ -80,7 +80,7 @@ pub(crate) fn read_every_trial(dir: &Path) -> Result<RunRecord, ReportError> {
 /// The experiment file. Null without YAML: a program that writes runs may put any text there.
 pub fn read_spec(dir: &Path) -> Result<Value, ReportError> {
     let path = dir.join(files::SPEC);
-    match std::fs::read_to_string(&path) {
+    match quorate_schema::text::read_file(&path) {
         Ok(text) => Ok(quorate_schema::yaml::read(&text).unwrap_or_default()),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Value::Null),
         Err(error) => Err(ReportError::io("read", &path)(error)),
@@ -194,8 +194,7 @@ fn read_with<T>(
     expected: &str,
     parse: impl Fn(&[u8]) -> serde_json::Result<T>,
 ) -> Result<T, ReportError> {
-    let text = fs::read(path).map_err(ReportError::io("read", path))?;
-    parse(&text).map_err(|error| ReportError::Damaged {
+    parse(files::read(path)?.as_bytes()).map_err(|error| ReportError::Damaged {
         path: path.to_path_buf(),
         line: Some(error.line()),
         found: error.to_string(),

@@ -9,7 +9,8 @@ use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::fs;
-use std::path::Path;
+use std::io::{self, BufRead, BufReader};
+use std::path::{Path, PathBuf};
 
 pub(super) const NAME: &str = "SHA256SUMS";
 /// What is not remade by `quorate report`, nor too large to be passed on.
@@ -19,7 +20,8 @@ pub(super) const RECORD: [&str; 6] =
 /// Writes the hashes of the record in `dir`.
 pub(crate) fn seal(dir: &Path) -> Result<(), ReportError> {
     let mut text = String::new();
-    for (name, sum) in sums(dir)? {
+    for (name, path) in record(dir)? {
+        let sum = sum_of_file(&path)?;
         // Writing to a string cannot fail.
         let _ = writeln!(text, "{sum}  {name}");
     }
@@ -43,13 +45,16 @@ pub(crate) fn check(dir: &Path) -> Result<(), ReportError> {
     if !path.is_file() {
         return Ok(());
     }
-    let text = fs::read_to_string(&path).map_err(ReportError::io("read", &path))?;
+    let text = files::read(&path)?;
     let mut sealed: BTreeMap<&str, &str> =
         text.lines().filter_map(|line| line.split_once("  ")).map(|(sum, it)| (it, sum)).collect();
     let refused = |name: &str, what| ReportError::Changed { path: dir.join(name), what };
-    for (name, sum) in sums(dir)? {
+    for (name, path) in record(dir)? {
+        if !name.starts_with(files::LOGS) {
+            files::open(&path)?;
+        }
         match sealed.remove(name.as_str()) {
-            Some(expected) if expected == sum => {}
+            Some(expected) if expected == sum_of_file(&path)? => {}
             Some(_) => return Err(refused(&name, "is not what it was when the run ended")),
             None => return Err(refused(&name, "was added after the run had ended")),
         }
@@ -61,11 +66,28 @@ pub(crate) fn check(dir: &Path) -> Result<(), ReportError> {
 }
 
 pub(crate) fn sum(bytes: &[u8]) -> String {
-    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
+    hexadecimal(&Sha256::digest(bytes))
 }
 
-/// The hash of every file of the record, by its path from `dir`.
-fn sums(dir: &Path) -> Result<BTreeMap<String, String>, ReportError> {
+/// A log may be larger than the memory.
+fn sum_of_file(path: &Path) -> Result<String, ReportError> {
+    let hash = || -> io::Result<String> {
+        let (mut input, mut hasher) = (BufReader::new(fs::File::open(path)?), Sha256::new());
+        while !input.fill_buf()?.is_empty() {
+            hasher.update(input.buffer());
+            input.consume(input.buffer().len());
+        }
+        Ok(hexadecimal(&hasher.finalize()))
+    };
+    hash().map_err(ReportError::io("read", path))
+}
+
+fn hexadecimal(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// Every file of the record, by its path from `dir`.
+fn record(dir: &Path) -> Result<BTreeMap<String, PathBuf>, ReportError> {
     let mut found = BTreeMap::new();
     let mut open: Vec<_> = RECORD.iter().map(|name| (name.to_string(), dir.join(name))).collect();
     while let Some((name, path)) = open.pop() {
@@ -79,8 +101,7 @@ fn sums(dir: &Path) -> Result<BTreeMap<String, String>, ReportError> {
                 }
             }
         } else if path.is_file() {
-            let bytes = fs::read(&path).map_err(ReportError::io("read", &path))?;
-            found.insert(name, sum(&bytes));
+            found.insert(name, path);
         }
     }
     Ok(found)

@@ -16,9 +16,18 @@
 
 pub mod place;
 
+use crate::text::excerpt;
 use crate::unknown;
 use serde::de::DeserializeOwned;
 use serde_yaml::Error as Yaml;
+use serde_yaml::budget::BudgetBreach;
+
+/// The reader's limits: how deep maps and lists may lie in each other, and how many values a file
+/// may have.
+const DEPTH_MAX: usize = 64;
+const VALUES_MAX: usize = 250_000;
+/// A quoted line has at most so many characters before the place of the mistake.
+const BEFORE_CARET: usize = 70;
 
 /// Reads a text in which only `true` and `false` are truth values. YAML 1.1 takes `N` for `no`, but
 /// `scaling: N` of a compaction strategy is a letter, and its label must show what was written.
@@ -63,7 +72,7 @@ impl Malformed {
                 | Yaml::DuplicateMappingKey { .. }
         );
         let field = match at {
-            Some((line, column)) if !names_field => place::path_at(text, line, column),
+            Some((line, column)) if !names_field => excerpt(&place::path_at(text, line, column)),
             _ => String::new(),
         };
         Malformed { line, field, message: message(error, &found) }
@@ -76,7 +85,14 @@ impl Malformed {
         let text = text.lines().nth(line.checked_sub(1)?)?;
         let number = line.to_string();
         let margin = " ".repeat(number.len());
-        let before = " ".repeat((location.column() as usize).checked_sub(1)?);
+        let column = (location.column() as usize).checked_sub(1)?;
+        let skipped = column.saturating_sub(BEFORE_CARET);
+        let rest = text.chars().skip(skipped);
+        let text = match skipped {
+            0 => excerpt(text),
+            _ => excerpt(&String::from_iter(['…'].into_iter().chain(rest.skip(1)))),
+        };
+        let before = " ".repeat(column - skipped);
         Some(format!("\n  {number} | {text}\n  {margin} | {before}^"))
     }
 }
@@ -87,16 +103,27 @@ fn message(error: &Yaml, found: &dyn Fn() -> String) -> String {
         Yaml::SerdeUnknownField { field, expected, .. } => unknown("field", field, expected),
         Yaml::SerdeUnknownVariant { variant, expected, .. } => unknown("value", variant, expected),
         Yaml::DuplicateMappingKey { key, .. } => {
-            format!("duplicate key `{}`", key.as_deref().unwrap_or("a key"))
+            format!("duplicate key `{}`", excerpt(key.as_deref().unwrap_or("a key")))
         }
         Yaml::InvalidScalar { ty, .. } => instead(ty),
         Yaml::Unexpected { expected, .. } => instead(expected),
         Yaml::InvalidBooleanStrict { .. } => instead("true or false"),
         Yaml::NullIntoString { .. } => instead("a text"),
-        Yaml::NonFiniteFloat { value, .. } => format!("found `{value}`; allowed: a finite number"),
+        Yaml::NonFiniteFloat { value, .. } => {
+            format!("found `{}`; allowed: a finite number", excerpt(value))
+        }
         Yaml::SerdeInvalidType { unexpected, expected, .. }
         | Yaml::SerdeInvalidValue { unexpected, expected, .. } => {
-            format!("found {unexpected}; allowed: {}", words(expected))
+            format!("found {}; allowed: {}", excerpt(unexpected), words(expected))
+        }
+        Yaml::Budget { breach: BudgetBreach::Depth { .. }, .. } => {
+            format!("found maps or lists nested too deeply; allowed: at most {DEPTH_MAX} levels")
+        }
+        Yaml::Budget { breach: BudgetBreach::Nodes { .. }, .. } => {
+            format!("found too many keys and values; allowed: at most {VALUES_MAX}")
+        }
+        Yaml::Budget { .. } => {
+            "found too many anchors, aliases, merges or documents; allowed: fewer".to_string()
         }
         other => {
             let text = other.to_string();
@@ -146,8 +173,8 @@ fn token(text: &str, line: usize, column: usize) -> String {
         Some('[') => "a list".to_string(),
         Some('}' | ']' | ',') => "nothing".to_string(),
         Some('-') if code.starts_with("- ") => "a list".to_string(),
-        Some('"' | '\'') => format!("the text {code}"),
-        Some(_) => format!("`{}`", code[..end].trim()),
+        Some('"' | '\'') => format!("the text {}", excerpt(code)),
+        Some(_) => format!("`{}`", excerpt(code[..end].trim())),
     }
 }
 
@@ -180,6 +207,21 @@ mod tests {
         let text = "on";
         let error = Malformed::new(text, &read::<bool>(text).unwrap_err());
         assert_eq!(error.message, "found `on`; allowed: true or false");
+    }
+
+    #[test]
+    fn the_stated_limits_are_those_of_the_reader() {
+        let budget = serde_yaml::Budget::default();
+        assert_eq!((budget.max_depth, budget.max_nodes), (DEPTH_MAX, VALUES_MAX));
+    }
+
+    #[test]
+    fn the_caret_stays_under_its_place_in_a_long_line() {
+        let text = format!("cluster: {{names: [{0}], nodes: two{0}}}", "é".repeat(999));
+        let quote = Malformed::quote(&text, &read::<File>(&text).unwrap_err()).unwrap();
+        let [_, line, caret] = Vec::from_iter(quote.lines())[..] else { panic!("{quote}") };
+        let marked = String::from_iter(line.chars().skip(caret.len() - 1));
+        assert!(marked.starts_with("two") && line.chars().count() < 120, "{quote}");
     }
 
     #[test]

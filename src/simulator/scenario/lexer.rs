@@ -1,6 +1,7 @@
 //! Divides a line of a scenario into tokens.
 
 use super::parse::SyntaxError;
+use quorate_schema::text::excerpt;
 use std::fmt::{self, Display, Formatter, Write};
 
 /// A token: a word, a text in quotes, or `name=value`.
@@ -27,10 +28,8 @@ impl Token {
 
     /// The token for error messages.
     pub fn found(&self) -> String {
-        match &self.name {
-            Some(name) => format!("`{name}={}`", self.text()),
-            None => format!("`{}`", self.text()),
-        }
+        let name = self.name.as_ref().map(|it| format!("{it}=")).unwrap_or_default();
+        format!("`{}`", excerpt(&(name + &self.text())))
     }
 }
 

@@ -131,7 +131,8 @@ impl Setup {
         let mut pairs: Vec<_> = self.0.iter().enumerate().collect();
         pairs.sort_by_key(|(_, (name, _))| name != "nodes");
         for (index, (name, value)) in pairs {
-            let bad = |problem| InvalidSetting { index, pair: format!("{name}={value}"), problem };
+            let pair = || quorate_schema::text::excerpt(&format!("{name}={value}"));
+            let bad = |problem| InvalidSetting { index, pair: pair(), problem };
             if self.0[..index].iter().any(|(earlier, _)| earlier == name) {
                 return Err(bad("duplicate name; allowed: each name once".to_string()));
             }

@@ -1,7 +1,7 @@
 //! Histories as other programs write them, and data types beyond registers.
 
 use super::*;
-use crate::import::import_single_key;
+use crate::import::read;
 
 /// Operations such as `add 2; read 2`, one after the other.
 pub fn serial(calls: &str) -> String {
@@ -44,7 +44,8 @@ fn a_written_zero_is_not_a_missing_value() {
 #[test]
 fn pairs_can_be_values() {
     let text = serial("write [1 2]; write [3 4]");
-    assert_eq!([import(&text), import_single_key(&text)].map(|it| it.unwrap().keys.len()), [2, 1]);
+    let last_key = |single_key| read(text.as_bytes(), single_key).unwrap().operations[1].key;
+    assert_eq!([false, true].map(last_key), [1, 0]);
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn keys_stand_beside_the_value_or_in_it() {
                 {:process 1, :type :invoke, :f :cas, :value [y [1 2]]}\n\
                 {:process 1, :type :fail, :f :cas, :value [y [1 2]]}\n\
                 {:process 1, :type :invoke, :f :put, :key \"x\", :value \"3\"}\n";
-    assert_eq!(Vec::from_iter(import(text).unwrap().keys.into_values()), ["x", "y"]);
+    assert_eq!([0, 1].map(|key| import(text).unwrap().key(key)), ["x", "y"]);
     assert_eq!(operations(text).iter().map(|it| it.key).collect::<Vec<_>>(), [0, 1, 0]);
 }
 

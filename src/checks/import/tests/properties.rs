@@ -1,10 +1,13 @@
 //! Seeded properties: every spelling of a history reads the same, and damage never panics.
 
 use super::*;
+use crate::import::source::Source;
+use crate::import::{ENTRIES_MAX, Error, Imported, KEPT_BYTES, parse, within_limits};
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus as Random;
 use serde_json::json;
+use std::io::{self, Read};
 
 fn pick<'a>(random: &mut Random, choices: &[&'a str]) -> &'a str {
     choices[random.random_range(0..choices.len())]
@@ -98,4 +101,52 @@ fn damage_gives_a_valid_history_or_an_error_with_a_line() {
             }
         }
     }
+}
+
+/// Gives a few bytes at a time, as a pipe may.
+struct Trickle<R>(R);
+
+impl<R: Read> Read for Trickle<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        (&mut self.0).take(7).read(buffer)
+    }
+}
+
+fn in_parts(input: impl Read, item_bytes: usize) -> Result<Imported, Error> {
+    parse(Source::new(&mut Trickle(input), item_bytes)?, false)
+}
+
+#[test]
+fn a_history_that_is_read_in_parts_is_the_same() {
+    for seed in 0..50 {
+        let random = &mut Random::seed_from_u64(seed);
+        let long_table = format!("{TABLE}{TABLE}{}", "1,\"a\nb\",put,é,1,2,ok\n".repeat(40));
+        for text in jepsen(random).into_iter().chain([spreadsheet(random), long_table]) {
+            let parts = in_parts(text.as_bytes(), random.random_range(200..300)).unwrap();
+            let whole = import(&text).unwrap();
+            assert_eq!((parts.operations, parts.lines), (whole.operations, whole.lines), "{text}");
+        }
+    }
+}
+
+#[test]
+fn an_item_without_an_end_is_refused_at_its_start() {
+    let event = "{:process 1 :type :invoke :f :read}\n";
+    for (start, filler) in [
+        (format!("{}\n1,\"", table::HEADER), b'\n'),
+        (format!("{event}{{:value \""), b'\n'),
+        (format!("{event}{{:value ["), b' '),
+        (format!("{event}x"), b'x'),
+        ("0 :invoke :read nil\n".to_string(), 0),
+    ] {
+        let error = in_parts(start.as_bytes().chain(io::repeat(filler)), 99).unwrap_err();
+        assert!(error.line == 2 && error.problem.contains("at most 99 bytes"), "{start}: {error}");
+    }
+}
+
+#[test]
+fn the_limits_themselves_are_allowed() {
+    assert_eq!(within_limits(1, ENTRIES_MAX, KEPT_BYTES), Ok(()));
+    assert!(within_limits(1, ENTRIES_MAX + 1, 0).is_err());
+    assert!(within_limits(1, 0, KEPT_BYTES + 1).is_err());
 }
