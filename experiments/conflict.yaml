@@ -2,8 +2,8 @@
 # others cost?
 #
 # Each client reads one of 20 counts and adds 1. With `crdt` it sends an increment. With `lww` and
-# `vector_clock` the value holds a tally per client, which lets a client merge siblings. At the end,
-# each count is compared with the number of acknowledged additions.
+# `vector_clock` the value holds a tally per client, which lets a client merge siblings. An addition
+# is lost if the count at the end does not descend from it.
 #
 # Expected: `lww` keeps one of several concurrent writes, so it loses more updates as clients are
 # added. `vector_clock` loses none, but its siblings and metadata grow with concurrency. The counter

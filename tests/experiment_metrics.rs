@@ -49,7 +49,7 @@ matrix:
     assert_eq!((lost, siblings), (vec![0.0; 5], vec![1.0; 5]));
     let metadata = of("metadata_bytes");
     assert!(metadata[0] == 16.0 && metadata[2] < metadata[3], "{metadata:?}");
-    assert_eq!(of("value_bytes")[0], 8.0, "one tally");
+    assert_eq!(of("value_bytes")[0], 16.0, "the name of a write, and one tally");
 }
 
 #[test]

@@ -25,6 +25,7 @@ mod experiment_existing;
 mod experiment_hosts;
 mod experiment_inputs;
 mod experiment_judges;
+mod experiment_meanings;
 mod experiment_metrics;
 mod experiment_overload;
 mod experiment_simulation;

@@ -24,6 +24,9 @@ const POWER: f64 = 0.84;
 /// The largest logarithm that [`additive`] gives. Its power is still a number.
 const FAR: f64 = 500.0;
 
+/// An interval that reaches further than this factor from its estimate tells only a direction.
+pub const WIDEST: f64 = 100.0;
+
 /// The difference between two choices, on a logarithmic scale.
 #[derive(Clone, Debug)]
 pub struct Comparison {
@@ -45,10 +48,16 @@ impl Comparison {
         self.difference.exp()
     }
 
-    /// The ratios that the data allow, at this chance to be wrong.
+    /// The ratios that the data allow, at this chance to be wrong. Beyond [`WIDEST`], an end is 0
+    /// or infinite, unless it is the one that shows a difference.
     pub fn interval(&self, alpha: f64) -> (f64, f64) {
         let reach = self.limit(alpha) * self.error;
-        ((self.difference - reach).exp(), (self.difference + reach).exp())
+        let (low, high) = ((self.difference - reach).exp(), (self.difference + reach).exp());
+        let is_vague = reach > WIDEST.ln();
+        (
+            if is_vague && low <= 1.0 { 0.0 } else { low },
+            if is_vague && high >= 1.0 { f64::INFINITY } else { high },
+        )
     }
 
     /// How many times as many trials would show `ratio`, were that the true one.
@@ -559,6 +568,12 @@ mod tests {
     fn one_small_count_among_zeros_does_not_hide_a_wide_gap() {
         let (few, many) = (vec![0.0, 0.0, 1.0, 0.0, 0.0], vec![99.0, 97.0, 105.0, 121.0, 98.0]);
         assert!(compare_sums(&[few], &[many]).is_some_and(|it| it.p() < ALPHA / 2.0));
+    }
+
+    #[test]
+    fn a_sum_that_is_one_trial_has_no_interval() {
+        let [a, b] = [[0.0, 0.0, 1.0, 0.0, 0.0], [1.0, 0.0, 0.0, 0.0, 0.0]].map(|it| [it.into()]);
+        assert_eq!(compare_sums(&a, &b).unwrap().interval(ALPHA), (0.0, f64::INFINITY));
     }
 
     #[test]

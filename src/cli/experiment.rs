@@ -25,10 +25,10 @@ pub(crate) const BUILD: Build = Build {
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Exit codes: 0 it ran; 1 no choice did what was asked, something that the file \
-                  expects did not hold, or a read returned a value that nobody wrote; 2 it could \
-                  not run; 3 no verdict, though the file has an `answer:`; 130 it was interrupted. \
-                  Ctrl-C ends the running trial and reports what was measured; a second one ends \
-                  at once."
+                  expects did not hold, a guarantee was violated, or a read returned a value that \
+                  nobody wrote; 2 it could not run; 3 no verdict, though the file has an \
+                  `answer:`; 130 it was interrupted. Ctrl-C ends the running trial and reports \
+                  what was measured; a second one ends at once."
 )]
 pub struct Args {
     /// A YAML file, the name of a built-in experiment such as `quorum`, or `-` for standard input
@@ -181,7 +181,7 @@ fn perform_with(
         summary = render_with(&summary.dir, &shown)?;
     }
     let asked = plan.spec.answer.is_some();
-    let is_wrong = summary.invalid > 0 || !summary.answer.unmet.is_empty();
+    let is_wrong = summary.answer.invalid.is_some() || !summary.answer.unmet.is_empty();
     let code = code(is_wrong, interrupt.is_set(), summary.answer.outcome, asked);
     Ok(Some((summary, ExitCode::from(code))))
 }
@@ -189,7 +189,7 @@ fn perform_with(
 /// The exit code of an experiment that asked for an answer and got none.
 pub(super) const NO_VERDICT: u8 = 3;
 
-/// `is_wrong`: a read returned a value that nobody wrote, or what the file expects did not hold.
+/// `is_wrong`: the run has invalid data, violates a guarantee, or misses what the file expects.
 /// That counts as a failure, even if the run was interrupted.
 pub(super) fn code(is_wrong: bool, interrupted: bool, outcome: Outcome, asked: bool) -> u8 {
     match (interrupted, outcome) {

@@ -112,7 +112,8 @@ fn ask(
     let summary = summarise(dir, run, shown);
     print(format!("{}\n{}", summary.answer_text(width()), summary.main_table(width())))?;
     summary.plot_command().into_iter().for_each(|it| say(format!("To draw it: {it}")));
-    Ok(super::experiment::code(summary.invalid > 0, false, summary.answer.outcome, true).into())
+    let is_wrong = summary.answer.invalid.is_some();
+    Ok(super::experiment::code(is_wrong, false, summary.answer.outcome, true).into())
 }
 
 fn width() -> usize {

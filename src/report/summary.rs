@@ -241,11 +241,12 @@ impl Summary {
     }
 
     fn answer_with(&self, next: Option<&String>, width: usize) -> String {
-        let Answer { outcome, sure, expected, .. } = &self.answer;
+        let Answer { outcome, sure, expected, invalid, .. } = &self.answer;
         let effects = self.answer.effects_sentence();
         let (out, targets) = (self.answer.ruled_out(), self.overview().legend());
         let asked = [
             ("question", Some(&self.run.info.question)),
+            ("invalid", invalid.as_ref()),
             ("expected", expected.as_ref().filter(|_| *outcome != verdict::Outcome::Passed)),
         ];
         let names = ["answer"].into_iter().chain(std::iter::repeat(""));

@@ -2,8 +2,8 @@
 //! what became of the writes.
 
 mod carts;
+mod guarantees;
 mod hidden;
-mod tallies;
 
 use self::hidden::hidden;
 use super::prediction;
@@ -63,6 +63,7 @@ pub fn judge(
         Some(_) => carts::judge(planned, measured),
         None => judge_values(planned, measured, delays, faults),
     };
+    judgement.judged.contradicted = guarantees::contradicted(planned, &judgement);
     judgement.judged.seconds = std::mem::take(&mut measured.seconds);
     judgement
 }
@@ -119,9 +120,8 @@ fn judge_values(
         judgement.visibility = compared.curve;
     }
     if planned.measure.contains(&MeasureKind::Promises) {
-        let can_fork = tallies::can_fork(planned);
         let began_us = measured.phase_us.start;
-        judgement.add_promises((&history, can_fork), timely.as_ref(), has_end, began_us);
+        judgement.add_promises(&history, timely.as_ref(), has_end, began_us);
         // Reads by Paxos or of all replicas agree, whatever each copy holds.
         if has_linearizable(&planned.cluster.replication, &planned.workload.key_prefix)
             || !planned.target.build().shows_copies()
@@ -152,7 +152,7 @@ fn whole(
     end: Vec<Operation>,
 ) -> Option<History> {
     operations.extend(end);
-    operations.extend(loaded(&operations, planned.records, planned.counts()));
+    operations.extend(loaded(&operations, planned.records, planned.has_counters()));
     let mut history = History::new(operations).ok()?;
     history.keeps_siblings |= planned.keeps_siblings();
     Some(history)
@@ -168,7 +168,7 @@ fn work(operations: &[Operation], is_closed: bool) -> u64 {
 impl Judgement {
     fn add_promises(
         &mut self,
-        (history, can_fork): (&History, bool),
+        history: &History,
         timely: Option<&History>,
         has_end: bool,
         began_us: u64,
@@ -181,10 +181,7 @@ impl Judgement {
             if check.is_of_end && !has_end && timely.is_none() {
                 continue;
             }
-            let mut found = check.judge(timely.unwrap_or(history), &Settings::default());
-            if can_fork && *quantity == LOST_UPDATES {
-                found = tallies::with_forks(history, found);
-            }
+            let found = check.judge(timely.unwrap_or(history), &Settings::default());
             // A promise is kept only if it was put to the test, and all cases were decided.
             let may_hide = *quantity == LOST_WRITES && self.judged.hidden.is_some();
             if found.broken > 0 || (found.kept > 0 && found.undecided == 0 && !may_hide) {

@@ -117,13 +117,13 @@ pub struct Injected {
     pub moving_s: Vec<f64>,
 }
 
-/// The counters that have grown, and by how much.
+/// By how much each counter has grown. Those at 0 stay, which tells them from unknown names.
 pub fn growth(
     before: &BTreeMap<String, f64>,
     mut now: BTreeMap<String, f64>,
 ) -> BTreeMap<String, f64> {
     now.iter_mut().for_each(|(name, value)| *value -= before.get(name).unwrap_or(&0.0));
-    now.retain(|_, delta| *delta > 0.0);
+    now.retain(|_, delta| *delta >= 0.0);
     now
 }
 

@@ -183,11 +183,17 @@ pub fn loaded(operations: &[Operation], records: u64, counts: bool) -> Vec<Opera
     keys.range(..records).copied().map(write).collect()
 }
 
+/// What stands for a write that takes the place of one with this value of the workload.
+pub(super) fn name(key: &[u8], value: &[u8]) -> Value {
+    written(key, value).unwrap_or_else(|| Value::of(value))
+}
+
 /// What stands for a value of a workload. None if it is not one, or does not belong to this key.
 pub(super) fn written(key: &[u8], value: &[u8]) -> Option<Value> {
     match check(key, value) {
         Verdict::Genuine(stamp) => Some(self::value(&stamp)),
-        // Too short for a workload whose history is kept: the number of a counter.
+        // Too short for a workload whose history is kept: the number of a counter, or the
+        // name of some tallies.
         Verdict::Unverifiable => {
             str::from_utf8(value).ok()?.parse().ok().map(i64::cast_unsigned).map(Value)
         }

@@ -28,7 +28,7 @@ use crate::settings::target::Store;
 use bytes::Bytes;
 use parking_lot::{Condvar, Mutex};
 use quorate_api::{Level, Operation as Ask, Reply, Request};
-use quorate_checks::Value;
+use quorate_checks::Action;
 use quorate_client::{Route, Sink};
 use quorate_config::Replication;
 use quorate_report::measure::{Measure, OPERATIONS_LEFT};
@@ -377,10 +377,17 @@ impl InFlight {
             pending.write = self.write_of(&pending.key, &operation, true, self.now_ns());
             return operation;
         };
-        let new = history::written(&pending.key, &value).unwrap_or_else(|| Value::of(&value));
+        let new = history::name(&pending.key, &value);
         let (operation, action) = cart::change(carts, cart::items(read).unwrap_or_default(), new);
         pending.write = Some(Write::update(action, self.now_ns()));
         operation
+    }
+
+    /// The same for a shared count without counters.
+    fn add_to(&self, pending: &mut Pending, tallies: Tallies, slot: u32, value: &[u8]) -> Ask {
+        let name = history::name(&pending.key, value);
+        pending.write = Some(Write::update(Action::Write(name), self.now_ns()));
+        tallies.add_one(self.behaviour.stream().nth(slot.into()) as u32, name)
     }
 
     /// Scans are not part of the history.
@@ -498,11 +505,12 @@ impl Sink for InFlight {
         if let (Kind::ReadModifyWrite, Reply::Read(answer)) = (pending.kind, &reply)
             && let Some((key, value)) = self.modify(&mut pending, answer)
         {
-            let (kind, operation) = (pending.kind, self.update(&mut pending, answer, value));
+            let operation = match tallies {
+                Some(tallies) => self.add_to(&mut pending, tallies, slot, &value),
+                None => self.update(&mut pending, answer, value),
+            };
+            let kind = pending.kind;
             *self.slots[slot as usize].lock() = Some(pending);
-            let operation = tallies.map_or(operation, |it| {
-                it.add_one(self.behaviour.stream().nth(slot.into()) as u32)
-            });
             self.send(slot.into(), kind, key, operation, Some(answer.context.clone()));
             return;
         }

@@ -63,7 +63,7 @@ impl LastReads {
     pub(crate) fn of(touched: &Touched, planned: &Planned, clock: &Clock) -> Vec<LastReads> {
         let each = || LastReads::new(touched, planned, clock.clone());
         let merged = || LastReads { copies: 1, level: Level::All, ..each() };
-        std::iter::once(each()).chain(planned.counts().then(merged)).collect()
+        std::iter::once(each()).chain(planned.has_counters().then(merged)).collect()
     }
 
     fn new(Touched { records, share }: &Touched, planned: &Planned, clock: Clock) -> LastReads {

@@ -5,7 +5,9 @@
 //! tally of each client, raises its own, and writes the result back with the context of its read. A
 //! plain number would not do, because siblings 6 and 6 do not tell whether the count is 6 or 7.
 //!
-//! Either way, the history records increments and totals, so one check counts the lost updates.
+//! The history records what the store was asked. A write of tallies replaces a value, so it is a
+//! read-modify-write of a register, and no increment. Each such value begins with a name of its
+//! own, by which a read shows which write it returns.
 
 use super::batch::Requests;
 use super::cart;
@@ -16,38 +18,37 @@ use crate::plan::carts::Carts;
 use crate::plan::shared_count::needs_tallies;
 use bytes::Bytes;
 use quorate_api::{Operation, Reply, Request};
+use quorate_checks::Value;
 use quorate_client::Route;
 use std::collections::BTreeMap;
 
-/// How much each client has added. Encoded as pairs of little-endian `u32`: client, tally.
+/// How much each client has added. Encoded in little-endian: the name of the write as a `u64`, and
+/// then pairs of `u32`: client, tally.
 #[derive(Debug, Default)]
 pub struct Tallies(BTreeMap<u32, u32>);
 
 impl Tallies {
-    /// Merges the siblings of a read, and leaves their total in the reply, as a counter would.
+    /// Merges the siblings of a read, and leaves only their names in the reply, as decimal numbers.
     pub fn take_from(reply: &mut Reply) -> Tallies {
         let mut merged = Tallies::default();
         let Reply::Read(answer) = reply else { return merged };
-        for shown in &answer.values {
-            for [client, tally] in shown.payload.value.as_chunks::<4>().0.as_chunks::<2>().0 {
+        for shown in &mut answer.values {
+            let Some((name, pairs)) = shown.payload.value.split_first_chunk() else { continue };
+            for [client, tally] in pairs.as_chunks::<4>().0.as_chunks::<2>().0 {
                 let highest = merged.0.entry(u32::from_le_bytes(*client)).or_default();
                 *highest = u32::from_le_bytes(*tally).max(*highest);
             }
-        }
-        answer.values.truncate(1);
-        if let Some(shown) = answer.values.first_mut() {
-            let total: u64 = merged.0.values().copied().map(u64::from).sum();
-            shown.payload.value = total.to_string().into();
+            shown.payload.value = i64::from_le_bytes(*name).to_string().into();
         }
         merged
     }
 
     /// The write by which a client adds 1.
-    pub fn add_one(mut self, client: u32) -> Operation {
+    pub fn add_one(mut self, client: u32, name: Value) -> Operation {
         let own = self.0.entry(client).or_default();
         *own = own.saturating_add(1);
-        let numbers = self.0.into_iter().flat_map(<[u32; 2]>::from);
-        put(Bytes::from_iter(numbers.flat_map(u32::to_le_bytes)), None, false)
+        let pairs = self.0.into_iter().flat_map(<[u32; 2]>::from).flat_map(u32::to_le_bytes);
+        put(Bytes::from_iter(name.0.to_le_bytes().into_iter().chain(pairs)), None, false)
     }
 }
 
@@ -76,9 +77,9 @@ impl Requests for Loading {
     fn request(&self, number: u64) -> (Request, Route) {
         let (mut request, route) = self.records.request(number);
         if self.as_tallies {
-            request.operation = Tallies::default().add_one(0);
+            request.operation = Tallies::default().add_one(0, Value::LOADED);
         } else if let Some(carts) = self.carts {
-            request.operation = cart::change(carts, Vec::new(), quorate_checks::Value::LOADED).0;
+            request.operation = cart::change(carts, Vec::new(), Value::LOADED).0;
         }
         (request, route)
     }

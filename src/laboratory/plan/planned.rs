@@ -5,7 +5,6 @@ use super::shared_count;
 use crate::settings::extras::ExperimentExtras;
 use crate::settings::faults::Fault;
 use crate::settings::offer::Arrivals;
-use crate::settings::spec;
 use crate::settings::spec::{Backend, ClusterSpec, Load, MeasureKind, Phases, counts};
 use crate::settings::target::TargetChoice;
 use quorate_api::Level;
@@ -43,9 +42,14 @@ pub struct Planned {
 }
 
 impl Planned {
-    /// Whether all keys are counters.
+    /// Whether each write adds 1, to a counter or to a client's tally.
     pub fn counts(&self) -> bool {
-        counts(&self.cluster.strategies) || shared_count::is_used_by(&self.workload)
+        self.has_counters() || shared_count::is_used_by(&self.workload)
+    }
+
+    /// Whether the store keeps all keys as counters.
+    pub fn has_counters(&self) -> bool {
+        counts(&self.cluster.strategies)
     }
 
     /// Whether the experiment starts its servers, and so knows their settings.
@@ -180,11 +184,11 @@ impl Planned {
 
     /// Whether timestamps decide between concurrent writes.
     pub fn is_by_clocks(&self) -> bool {
-        !self.keeps_siblings() && !spec::counts(&self.cluster.strategies)
+        !self.keeps_siblings() && !self.has_counters()
     }
 
     pub fn keeps_siblings(&self) -> bool {
-        self.cluster.strategies.conflict.build().keeps_concurrent() && !self.counts()
+        self.cluster.strategies.conflict.build().keeps_concurrent() && !self.has_counters()
     }
 
     pub fn removes_records(&self) -> bool {

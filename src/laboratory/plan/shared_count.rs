@@ -1,7 +1,7 @@
 //! Whether a trial has shared counts, and how its store keeps them.
 
 use super::Planned;
-use crate::settings::spec::{LoadMode, Spec, counts};
+use crate::settings::spec::{LoadMode, Spec};
 use quorate_workloads::Workload;
 
 /// Keys that begin with this are counts. A workload inherits it from `base: shared_count`.
@@ -13,7 +13,7 @@ pub fn is_used_by(workload: &Workload) -> bool {
 
 /// Whether the clients keep the counts as tallies, because the store has no counters.
 pub fn needs_tallies(planned: &Planned) -> bool {
-    is_used_by(&planned.workload) && !counts(&planned.cluster.strategies)
+    is_used_by(&planned.workload) && !planned.has_counters()
 }
 
 /// Why this workload cannot run in this experiment, if it is a shared count.

@@ -371,6 +371,9 @@ impl Difference {
             let known = line.ratio.filter(|_| !line.is_cut);
             let ratio = known.map_or(number::NONE.to_string(), ratio);
             let interval = match known {
+                Some(_) if !line.is_capacity && line.low <= 0.0 && line.high.is_infinite() => {
+                    line.metric.too_few().to_string()
+                }
                 Some(_) => format!("{}–{}", self::ratio(line.low), self::ratio(line.high)),
                 None => String::new(),
             };

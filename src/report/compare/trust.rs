@@ -60,17 +60,15 @@ pub(super) fn difference_on(
 ) -> Result<Difference, String> {
     let mut found = of_calm_trials([before, after], guards, terms)?;
     let runs = [("later", after), ("earlier", before)];
-    found.trust.unsound = runs.into_iter().find_map(|(name, run)| {
-        let mut operations = run.trials.iter().flat_map(|it| &it.operations);
-        match operations.any(|it| it.outcomes.invalid > 0) {
-            true => Some(format!("INVALID DATA: the {name} run read values that nobody wrote")),
-            false if run.info.has_broken_strategy() => {
+    found.trust.unsound =
+        runs.into_iter().find_map(|(name, run)| match crate::verdict::flaws(&run.trials).first() {
+            Some(it) => Some(format!("{}: in the {name} run, {}", it.title, it.clause)),
+            None if run.info.has_broken_strategy() => {
                 let broken = run.info.strategies.iter().find(|it| it.is_broken)?;
                 Some(format!("in the {name} run, {}", broken.clause()))
             }
-            false => run.info.interrupted.then(|| format!("the {name} run was interrupted")),
-        }
-    });
+            None => run.info.interrupted.then(|| format!("the {name} run was interrupted")),
+        });
     let [earlier, later] = [before, after].map(|run| with_disturbed(&run.trials));
     if earlier.is_some() || later.is_some() {
         let [before, after] = [(before, earlier), (after, later)]

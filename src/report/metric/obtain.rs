@@ -3,7 +3,7 @@
 use super::definition::Source;
 use super::recorded::{
     BROKEN_LINEARIZABILITY, DETECTED_BY_ALL_S, DETECTED_BY_FIRST_S, DETECTION_TIME_S, LOST_WRITES,
-    STALE_READS_SHARE, THINKING_SHARE, UNDETECTED_DEATHS, UNENDED_MISTAKES,
+    NOT_FOUND_SHARE, STALE_READS_SHARE, THINKING_SHARE, UNDETECTED_DEATHS, UNENDED_MISTAKES,
 };
 use super::{Metric, Statistic, Timing};
 use crate::record::{
@@ -84,7 +84,7 @@ impl Metric {
                 let all = usage::acknowledged(trial).max(1) as f64;
                 own.reduce(|a, b| a + b).map(|own| usage::achieved(trial) * own as f64 / all)
             }
-            // A counter that stayed at zero is not recorded. Other stores have no counters at all.
+            // Older results omit a counter at zero. Other stores have no counters at all.
             Source::Counter(_) if trial.counters.is_empty() => None,
             Source::Counter(name) => trial.counters.get(name).copied().or(Some(0.0)),
         };
@@ -141,6 +141,7 @@ impl Metric {
                 !trial.cell.labels.contains_key("faults")
                     || trial.faults_with(FaultEffect::EndsNode).count() > 0
             }
+            Some(NOT_FOUND_SHARE) => reads(trial).any(|it| it.outcomes.acknowledged > 0),
             _ => self.kind().is_none_or(|kind| trial.operations_of(kind).count() > 0),
         }
     }
@@ -234,10 +235,13 @@ pub(crate) fn proves_a_loss(trial: &TrialRecord) -> bool {
     reads_all && matches!(trial.judged.hidden, Some(Hidden::Missed(1..)))
 }
 
+fn reads(trial: &TrialRecord) -> impl Iterator<Item = &OperationResult> {
+    trial.operations_of("read").chain(trial.operations_of("read_modify_write"))
+}
+
 pub(super) fn not_found(trial: &TrialRecord) -> Option<f64> {
-    let reads = || trial.operations_of("read").chain(trial.operations_of("read_modify_write"));
-    let all: u64 = reads().map(|all| all.outcomes.acknowledged).sum();
-    Some(reads().map(|all| all.outcomes.not_found).sum::<u64>() as f64 / all.max(1) as f64)
+    let all: u64 = reads(trial).map(|all| all.outcomes.acknowledged).sum();
+    Some(reads(trial).map(|all| all.outcomes.not_found).sum::<u64>() as f64 / all.max(1) as f64)
 }
 
 pub(super) fn overlap(trial: &TrialRecord) -> Option<f64> {

@@ -44,11 +44,13 @@ rows! {
          transport, per acknowledged operation"
         .under(Messages);
     NOT_FOUND_SHARE: "not_found_share", "share", Lower, Additive,
-        "acknowledged reads that found no record, as a share of all acknowledged reads"
+        "acknowledged reads that found no record, as a share of all acknowledged reads; missing \
+         without any"
         .computed(not_found);
     STALE_READS_SHARE: "stale_reads_share", "share", Lower, Additive,
         "acknowledged reads whose value had been overwritten by a write that was acknowledged \
-         before the read began, as a share of the reads that could be judged"
+         before the read began, as a share of the reads that could be judged; missing where \
+         clients write whole shopping carts, unless those are linearizable"
         .under(Staleness).of_stale_reads();
     STALE_READ_AGE_MS: "stale_read_age_ms", "ms", Lower, Additive,
         "from the acknowledgement of the first newer write until a stale read began"
@@ -64,7 +66,7 @@ rows! {
         .under(Promises).unended(None);
     LOST_UPDATES: "lost_updates", "updates", Lower, Invariant,
         "acknowledged read-modify-writes that were replaced by one that had not seen their result, \
-         or that are gone with all that had seen it"
+         or that are gone with all that had seen it; of shopping carts, only the adds"
         .under(Promises).needs(ConcurrentUpdates);
     LOST_UPDATES_SHARE: "lost_updates_share", "share", Lower, Additive,
         "lost updates as a share of the acknowledged updates that could be checked"
@@ -201,7 +203,8 @@ rows! {
         "longest response time of a request that was in flight while data moved"
         .timed();
     STREAMED_MIB: "streamed_mib", "MiB", Lower, Ratio,
-        "keys and records that nodes received for new ranges or an empty disk"
+        "keys and records that nodes received for new ranges or an empty disk, each time that they \
+         did; a join receives those of a small store, up to a few thousand, about three times"
         .titled("data streamed");
     MOVED_SHARE: "moved_share", "share", Lower, Additive,
         "replicas that joins and leaves assign to another node, as a share of all replicas; \

@@ -38,6 +38,9 @@ pub struct Judged {
     /// Why more writes may have been lost than the ledger has.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hidden: Option<Hidden>,
+    /// The metrics that are above 0, although the trial's settings rule that out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub contradicted: Vec<String>,
     /// The file beside `trial.json`. Written, but not read back: it may be large.
     #[serde(skip)]
     pub history: Vec<u8>,
@@ -66,6 +69,7 @@ impl Judged {
         self.share.is_none()
             && self.ledger.is_none()
             && self.absent.is_empty()
+            && self.contradicted.is_empty()
             && counts == [None; 2]
     }
 }

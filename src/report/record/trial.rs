@@ -293,6 +293,11 @@ impl Trial {
     pub(crate) fn measure(&self, name: &str) -> Option<&Measure> {
         self.measures.iter().find(|it| it.name == name)
     }
+
+    /// Whether this counter of the nodes has grown.
+    pub(crate) fn has_counted(&self, name: &str) -> bool {
+        self.counters.get(name) > Some(&0.0)
+    }
 }
 
 /// A promise that was not kept, and the fewest operations that show it.

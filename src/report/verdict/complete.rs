@@ -52,8 +52,8 @@ fn capacities(RunRecord { info, trials, .. }: &RunRecord) -> Vec<(Cell, Value)> 
     distinct(groups.iter().map(|it| it.cell.at_any_rate())).into_iter().filter_map(of).collect()
 }
 
-/// A trial omits the counters that stayed at zero. So a counter is 0 only where a trial on the same
-/// backend, store and build has it, and otherwise not measured.
+/// A counter that a trial lacks is 0 if a trial on the same backend, store and build has it, and
+/// otherwise not measured. Before version 0.5, trials omitted those that stayed at zero.
 fn mark_absent_counters(RunRecord { info, trials, .. }: &mut RunRecord) {
     let (goal, expected) = (info.goal(), info.expected());
     let named = goal.iter().flat_map(Goal::metrics).chain(metrics_named(&expected)).cloned();

@@ -7,7 +7,7 @@ use super::goal::{Goal, Limit, Order};
 use super::observe::{Bounds, Sample, unexercised};
 use super::reason::Reason;
 use super::result::{Outcome, Ratio};
-use super::{Question, implied};
+use super::{Question, flaws, implied};
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number::mean;
@@ -236,7 +236,7 @@ fn decide_once(info: &OpenInfo, trials: &[TrialRecord], rules: Rules) -> Decisio
 
 fn outcome(decision: &Decision, info: &OpenInfo, trials: &[TrialRecord]) -> Outcome {
     let is_test = info.expect.is_some() && info.answer.is_none();
-    let is_corrupt = trials.iter().flat_map(|it| &it.operations).any(|it| it.outcomes.invalid > 0);
+    let is_corrupt = !flaws(trials).is_empty();
     let has_skipped = !info.skipped.is_empty();
     if !decision.unmet.is_empty() || is_test && is_corrupt || has_skipped && info.expect.is_some() {
         return Outcome::NotAsExpected;

@@ -124,8 +124,10 @@ impl Headline<'_> {
         };
         let side = if self.goal.order == Order::Highest { "above" } else { "below" };
         let mean = if rival.loads.len() > 1 { " on average" } else { "" };
-        let [by, a, b] = [it.ratio, it.low, it.high].map(|it| (1.0 / it - 1.0).abs());
-        let interval = in_brackets(span_of_percent(a.min(b), a.max(b)));
+        let by = (1.0 / it.ratio - 1.0).abs();
+        let interval = self.interval((it.low, it.high), |a, b| {
+            span_of_percent(a.abs().min(b.abs()), a.abs().max(b.abs()))
+        });
         format!("{wins}: {own}, {} {side} {other}{mean}{interval}.", percent(by))
     }
 
@@ -165,13 +167,22 @@ impl Headline<'_> {
             true => number::lower_or_higher(by),
             false => "no significant difference".into(),
         };
-        format!(", {size}{}", in_brackets(number::span_of_differences(least, most)))
+        format!(", {size}{}", self.interval((low, high), number::span_of_differences))
     }
-}
 
-/// A confidence interval, to follow its estimate.
-pub(super) fn in_brackets(interval: Option<String>) -> String {
-    interval.map(|it| format!(" (95 % CI {it})")).unwrap_or_default()
+    /// The confidence interval of a rival's ratio to the leader, as the leader's difference from
+    /// the rival. It follows its estimate.
+    pub fn interval(
+        &self,
+        (low, high): (f64, f64),
+        span: fn(f64, f64) -> Option<String>,
+    ) -> String {
+        if low <= 0.0 || high >= f64::MAX {
+            return format!(" ({} for a confidence interval)", self.metric().too_few());
+        }
+        let span = span(1.0 / high - 1.0, 1.0 / low - 1.0);
+        span.map(|it| format!(" (95 % CI {it})")).unwrap_or_default()
+    }
 }
 
 /// Whether the choices met the targets. None without targets, or if the result says so already.

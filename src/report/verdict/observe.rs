@@ -258,7 +258,7 @@ fn too_small(metric: &Metric, trials: &[&TrialRecord]) -> Option<Reason> {
 
 fn flushes(trial: &TrialRecord) -> Option<f64> {
     let nodes = trial.processes.iter().filter(|it| it.name != usage::LOAD).count().max(1);
-    // A counter that stayed at zero is not recorded. Other stores have no counters at all.
+    // Older results omit a counter at zero. Other stores have no counters at all.
     let all = trial.counters.get("quorate_engine_flushes_total").unwrap_or(&0.0);
     (!trial.counters.is_empty()).then_some(all / nodes as f64)
 }

@@ -154,7 +154,10 @@ pub(crate) fn search_advice(run: &RunRecord) -> Option<&'static str> {
 pub(super) fn never_measured(metric: &Metric, run: &RunRecord) -> Option<&'static str> {
     let mut faults = run.trials.iter().flat_map(|it| &it.faults);
     if !run.trials.is_empty() && run.trials.iter().all(|it| metric.is_unlisted(it)) {
-        Some("No trial has this counter, so it stayed at 0 or is misspelt: see `counters.csv`.")
+        Some(
+            "No trial has this counter, so it is misspelt or of another backend: see \
+             `counters.csv`. Runs before version 0.5 also lack those that stayed at 0.",
+        )
     } else if metric.name() == "recovered_s" && faults.any(|it| it.from_s == 0.0) {
         Some("A recovery is a return to the state before the first fault, so begin that later.")
     } else {

@@ -3,8 +3,9 @@
 use super::conditions::{Check, Status};
 use super::decide::{Decision, Finding, Row};
 use super::effects::effects;
+use super::flaws::flaws;
 use super::goal::{Goal, Limit, Order, Relation};
-use super::headline::{Headline, in_brackets};
+use super::headline::Headline;
 use super::observe::UNBOUNDED;
 use super::reason::{Advice, Reason, never_measured};
 use super::result::{Answer, Failure, Judged, Outcome};
@@ -27,14 +28,12 @@ pub(super) fn answer(
     let RunRecord { info, trials, .. } = run;
     let (outcome, goal) = (decision.outcome, decision.goal.as_ref());
     let table = Grid::of(trials, goal.is_some_and(Goal::seeks_rate));
-    let (invalid, is_test) = (invalid_data(trials), info.expect.is_some() && info.answer.is_none());
+    let (flaws, is_test) = (flaws(trials), info.expect.is_some() && info.answer.is_none());
     let unmet =
         decision.unmet.iter().map(|(name, it)| format!("{name}: {}", failure(it).sentence()));
     let skipped = info.skipped.keys().filter(|_| info.expect.is_some());
     let mut unmet = Vec::from_iter(unmet.chain(skipped.map(|it| format!("{it}: not measured"))));
-    unmet.extend(
-        (is_test && invalid.is_some()).then(|| "reads returned values that nobody wrote".into()),
-    );
+    unmet.extend(flaws.iter().filter(|_| is_test).map(|it| it.clause.into()));
     let met = list(info.expected_limits());
     let has_passed = info.expect.is_some() && unmet.is_empty() && !info.interrupted;
     let (sentence, reason) = match outcome {
@@ -64,7 +63,7 @@ pub(super) fn answer(
         sentence,
         sure: Vec::from_iter(floor.into_iter().chain(warnings.iter().cloned())).join(" "),
         next: advice.text(run),
-        invalid,
+        invalid: flaws.into_iter().map(|it| it.warning).reduce(|a, b| format!("{a} {b}")),
         expected: has_passed.then(|| format!("Every choice met {met}")),
         unmet,
         figure: goal.map(|it| it.metric.words()).unwrap_or_default(),
@@ -145,13 +144,9 @@ fn finding(
             if rival.misses() > 0 && !goal.seeks_rate() {
                 return open(rival);
             }
-            let interval =
-                rival.ratio.filter(|it| reason == Reason::Noise && it.is_bounded()).map(|it| {
-                    in_brackets(number::span_of_differences(
-                        1.0 / it.high - 1.0,
-                        1.0 / it.low - 1.0,
-                    ))
-                });
+            let interval = rival.ratio.filter(|_| reason == Reason::Noise);
+            let interval = interval
+                .map(|it| headline.interval((it.low, it.high), number::span_of_differences));
             let lead = (reason == Reason::Reversal).then(|| leads(goal, [leader, rival], table));
             let values = matches!(reason, Reason::Unfinished) || !leader.capacities.is_empty();
             let values = values.then(|| {
@@ -250,24 +245,6 @@ pub(super) fn failure(check: &Check) -> Failure {
         varies: check.status != Status::Violated,
         distance: check.distance(),
     }
-}
-
-fn invalid_data(trials: &[TrialRecord]) -> Option<String> {
-    let all =
-        trials.iter().flat_map(|trial| trial.operations.iter().map(move |it| (&trial.id, it)));
-    let all =
-        all.map(|(id, it)| (id, &it.kind, it.outcomes.invalid as f64)).filter(|it| it.2 > 0.0);
-    let count = number::grouped(all.clone().map(|it| it.2).sum());
-    let places = Vec::from_iter(
-        all.map(|(id, kind, count)| format!("trial {id} {kind} {}", number::grouped(count))),
-    );
-    (!places.is_empty()).then(|| {
-        format!(
-            "INVALID DATA: {count} acknowledged reads returned a value that nobody wrote for that \
-             key ({}). Do not trust anything below.",
-            first_few(&places)
-        )
-    })
 }
 
 impl Limit {

@@ -14,7 +14,8 @@ pub struct Answer {
     /// What would bring a verdict, where there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
-    /// Reads returned values that nobody wrote. Then nothing else here can be trusted.
+    /// Reads returned values that nobody wrote, or a trial contradicts what its settings guarantee.
+    /// Then nothing else here can be trusted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invalid: Option<String>,
     /// That what `expect` asks has held, and with which reservations.

@@ -29,7 +29,7 @@ pub(super) fn limits(
     trials: &[TrialRecord],
 ) -> impl Iterator<Item = &'static str> {
     // A search overloads its nodes on purpose, and reports only on the rates below.
-    let has = |name: &str| !info.searched && trials.iter().any(|it| it.counters.contains_key(name));
+    let has = |name: &str| !info.searched && trials.iter().any(|it| it.has_counted(name));
     let all = [
         (
             has("simulated_shed_requests_total"),

@@ -390,7 +390,7 @@ fn of_setup(
             "The engine cache was still filling: raise `phases.warm_up_s`.",
         ),
         (
-            trials.iter().any(|it| it.counters.contains_key("quorate_disk_blocking_reads_total")),
+            trials.iter().any(|it| it.has_counted("quorate_disk_blocking_reads_total")),
             "The file system refuses non-blocking reads, which then cost more CPU: point `--out` \
              at a volume, not at overlayfs.",
         ),

@@ -3,6 +3,7 @@
 use super::{Judgement, concurrent_updates, reads_after_writes, seconds, whole, work};
 use crate::generator::{LoadResult, cart};
 use crate::plan::Planned;
+use crate::plan::carts::Carts;
 use crate::settings::spec::MeasureKind;
 use quorate_checks::sets::{SetAction, SetOperation, check};
 use quorate_checks::{Action, Finding, Names, Outcome};
@@ -29,7 +30,11 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult) -> Judgement {
 
     let mut all = cart::set_operations(history.operations());
     all.retain(|it| it.invoked_us >= phase_us.start || !matches!(it.action, SetAction::Read(_)));
-    let (resurrected, found) = (resurrected(&all), check(all));
+    let (resurrected, mut found) = (resurrected(&all), check(all));
+    // Where clients write whole carts, even the newest one lacks the changes that it has replaced.
+    if Carts::of(planned) == Some(Carts::Values) && !planned.is_by_paxos() {
+        found.fresh_reads = Finding::default();
+    }
     let (measures, count) = (&mut judgement.measures, |it: &Finding| it.kept + it.broken);
     let reads = &found.fresh_reads;
     measures.extend(STALE_READS_SHARE.ratio(reads.broken as f64, count(reads)));

@@ -29,7 +29,7 @@ pub(super) fn hidden(
     let restarts = || faults.iter().filter(|fault| fault.has(FaultEffect::EndsNode));
     let clocks =
         || faults.iter().filter(|it| planned.is_by_clocks() && it.has(FaultEffect::SkewsClock));
-    let (cell, Copies { all_die, all_forget, lying }) = (&planned.cell, copies(planned));
+    let (cell, Copies { all_die, all_forget, lying, .. }) = (&planned.cell, copies(planned));
     let is_sloppy = planned.cluster.replication.sloppy;
     let must_see = planned.quorums_intersect().unwrap_or(cell.r + cell.w > cell.n) && !is_sloppy;
     let may_be_lost = |read: &Stale| {
@@ -106,10 +106,17 @@ fn drift_apart(faults: &[Fault]) -> bool {
     fastest - slowest > 1_000
 }
 
+/// Whether the faults may take acknowledged writes from some node.
+pub(super) fn may_forget(planned: &Planned) -> bool {
+    let Copies { all_forget, any_forgets, .. } = copies(planned);
+    all_forget || any_forgets
+}
+
 /// What the faults may do to the nodes that have acknowledged a write.
 struct Copies {
     all_die: bool,
     all_forget: bool,
+    any_forgets: bool,
     /// Nodes that forget unawares. Two quorums may have only these in common.
     lying: usize,
 }
@@ -152,6 +159,7 @@ fn copies(planned: &Planned) -> Copies {
     Copies {
         all_die: ended.len() >= w,
         lying: lying.len(),
+        any_forgets: !lying.is_empty() || !emptied.is_empty(),
         all_forget: breaks_paxos || may_lose_the_only || (&lying | &emptied).len() >= w,
     }
 }

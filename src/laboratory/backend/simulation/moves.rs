@@ -8,6 +8,7 @@ use quorate_api::rebalance::Stage;
 use quorate_simulator::internal::rebalance;
 use quorate_simulator::{Change, World};
 use quorate_strategies::NodeId;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// How often a move is looked at.
@@ -46,11 +47,16 @@ pub struct Moves {
     begin_us: u64,
     all: Vec<Move>,
     next_us: Option<u64>,
+    /// At the last poll.
+    received: BTreeMap<NodeId, u64>,
+    /// Of all nodes, also those that have since left or restarted.
+    pub streamed_bytes: u64,
 }
 
 impl Moves {
-    pub fn new(begin_us: u64) -> Moves {
-        Moves { begin_us, all: Vec::new(), next_us: None }
+    pub fn new(world: &World) -> Moves {
+        let (begin_us, received) = (world.now_us(), received(world));
+        Moves { begin_us, all: Vec::new(), next_us: None, received, streamed_bytes: 0 }
     }
 
     pub fn begin(&mut self, harness: &mut Harness, kind: MoveKind, node: NodeId, fault: usize) {
@@ -74,6 +80,11 @@ impl Moves {
 
     pub fn poll(&mut self, harness: &mut Harness) {
         let now_us = harness.world.now_us();
+        let before = std::mem::replace(&mut self.received, received(&harness.world));
+        for (id, bytes) in &self.received {
+            // A restart begins the count anew.
+            self.streamed_bytes += bytes - before.get(id).filter(|it| *it <= bytes).unwrap_or(&0);
+        }
         // Changes of the members happen one after the other.
         let mut is_first = true;
         for it in self.all.iter_mut().filter(|it| it.to_us.is_none()) {
@@ -167,7 +178,7 @@ impl Move {
     }
 }
 
-/// What the running nodes have received in all moves so far.
-pub fn streamed_bytes(world: &World) -> u64 {
-    world.ids().filter_map(|id| world.node(id)).map(|it| it.counters().streamed_bytes).sum()
+/// What each running node has received since it started.
+fn received(world: &World) -> BTreeMap<NodeId, u64> {
+    world.ids().filter_map(|id| Some((id, world.node(id)?.counters().streamed_bytes))).collect()
 }

@@ -4,7 +4,7 @@ use super::client::{Client, ONE_WAY_US};
 use super::faults::SimulatedNodes;
 use super::gossip_spread::GossipSpread;
 use super::harness::{Harness, Interrupted};
-use super::moves::{Moves, streamed_bytes};
+use super::moves::Moves;
 use super::pacer::Pacer;
 use crate::analysis::conclusion::Observations;
 use crate::analysis::convergence::Convergence;
@@ -207,8 +207,7 @@ impl phases::Testbed for SimulatedTrial<'_> {
         harness.detection.begin(begin_us);
         let (began, delays) = (harness.world.stats().clone(), delays(&harness.world));
         let spread = GossipSpread::new(planned.cluster.timing.gossip_interval_ms);
-        let mut watch = Watch { spread, moves: Moves::new(begin_us) };
-        let streamed_before = streamed_bytes(&harness.world);
+        let mut watch = Watch { spread, moves: Moves::new(&harness.world) };
         let recorded = || Readings::of(&Scope::current().tallies());
         let recorded_before = recorded();
         let mut dispatcher = Dispatcher::new(faults.into());
@@ -232,7 +231,7 @@ impl phases::Testbed for SimulatedTrial<'_> {
         let mut delays = self::delays(&harness.world).since(&delays);
         delays.client_us = 2.0 * ONE_WAY_US as f64;
         let (detection, spread) = (harness.detection.end(end_us), watch.spread.end());
-        let streamed = streamed_bytes(&harness.world).saturating_sub(streamed_before);
+        let streamed = watch.moves.streamed_bytes;
         pacer.catch_up(harness, end_us)?;
         await_answers(harness, &clients)?;
         let Part { result: measured, measures: of_clients, groups, .. } =
@@ -458,5 +457,5 @@ fn counters(observed: &Observed) -> BTreeMap<String, f64> {
         count("shed_requests", |stats| stats.shed_requests),
         count("late_packets", |stats| stats.late_packets),
     ];
-    all.into_iter().filter(|(_, count)| *count > 0.0).collect()
+    all.into()
 }
