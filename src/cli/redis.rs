@@ -35,7 +35,7 @@ pub struct Flags {
     /// the databases]
     #[arg(long, value_parser = ["redis", "none"])]
     profile: Option<String>,
-    /// `batch` allows a Redis MSET or MULTI block with several keys, and runs a pipeline's commands
+    /// `batch` allows a Redis MSET, DEL or MULTI block with several keys, and runs a pipeline's commands
     /// on different keys in any order [default: refuse]
     #[arg(long, value_name = "MODE", value_parser = ["refuse", "batch"])]
     redis_multi: Option<String>,

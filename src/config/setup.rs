@@ -64,9 +64,9 @@ pub struct ClusterExtras {
     /// existing cluster gains databases 1 to 15, and database 0 keeps its keys.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<Profile>,
-    /// With `refuse`, a Redis `MSET` or `MULTI` block with several keys is refused, and a pipeline
-    /// takes effect in order. With `batch`, all three run concurrently for different keys, and are
-    /// atomic and ordered only for each key.
+    /// With `refuse`, a Redis `MSET`, `DEL` or `MULTI` block with several keys is refused, and a
+    /// pipeline takes effect in order. With `batch`, they all run concurrently for different keys,
+    /// and are atomic and ordered only for each key.
     #[serde(skip_serializing_if = "RedisMulti::refuses")]
     #[schemars(extend("default" = "refuse"))]
     pub redis_multi: RedisMulti,

@@ -18,7 +18,7 @@ FORMS = [
     *["SET key value set_options"] * 8,
     *["GET key", "PTTL key", "SET key integer"] * 2,
     *[f"{name} key" for name in "GETDEL TTL TYPE STRLEN INCR DECR PERSIST".split()],
-    *[f"{name} keys" for name in "MGET DEL UNLINK EXISTS".split()],
+    *["MGET keys", "DEL written_keys", "UNLINK written_keys", "EXISTS keys"],
     *[f"{name} key value" for name in "SETNX GETSET APPEND DELIFEQ".split()],
     "SETEX key ex value",
     "PSETEX key px value",
@@ -128,6 +128,10 @@ class Commands:
 
     def keys(self):
         return self.several(["key"], [1, 2, 5])
+
+    def written_keys(self):
+        keys = self.keys()
+        return keys if self.batches else keys[:1] * len(keys)
 
     def pairs(self):
         pairs = self.several(["key value"], [1, 2, 5])

@@ -42,7 +42,10 @@ if hasattr(cache, "lock"):
     expect(cache.ttl("a"), None)
     if MULTI == "batch":
         expect(cache.delete_pattern("[ab]"), 2)
-cache.delete_many(["c", "hits", "none"])
+if MULTI == "batch":
+    cache.delete_many(["c", "hits", "none"])
+else:
+    expect([cache.delete(it) for it in ["c", "hits", "none"]], [True, True, False])
 expect(cache.get_many(["c", "hits", "new"]), {"new": "a"})
 
 call_command("migrate", verbosity=0)

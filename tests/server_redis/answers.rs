@@ -19,7 +19,6 @@ fn concurrent_clients_see_what_they_could_see_in_redis() {
     let mut clients = Vec::from_iter(ports.into_iter().map(Client::new));
     inexact_writes_are_refused_with_their_cure(&mut clients[0]);
     one_client_takes_a_token(&mut clients);
-    a_delete_falls_before_or_after_each_write(&mut clients);
     a_release_waits_for_its_write(&mut clients);
     for prefix in ["", "l:"] {
         reads_follow_the_order_of_writes(&mut clients, prefix);
@@ -31,9 +30,10 @@ fn inexact_writes_are_refused_with_their_cure(client: &mut Client) {
     let counts = ["DEL k", "UNLINK v:k", "DELEX k", "DEL l:k k", "INCR c:k", "SADD s:k a"];
     let counts = counts.into_iter().chain(["DECRBY c:k 2", "SREM s:k a", "SADD g:k a"]);
     let conditions = ["GETDEL k", "SET k 2 XX", "SET k 2 GET", "SET k 2 KEEPTTL", "EXPIRE k 9"];
+    let several = ["MSET k 2 j 2", "MSET l:k 2 l:j 2", "DEL l:k l:j", "UNLINK l:j l:k"];
     let all = (counts.map(|it| (it, "--redis-counts estimate")))
         .chain(conditions.map(|it| (it, "quorate redis enable")))
-        .chain(["MSET k 2 j 2", "MSET l:k 2 l:j 2"].map(|it| (it, "--redis-multi batch")));
+        .chain(several.map(|it| (it, "--redis-multi batch")));
     for (command, cure) in all {
         let error = client.ask(command);
         assert!(error.starts_with("-ERR") && error.contains(cure), "{command}: {error}");
@@ -47,31 +47,8 @@ fn one_client_takes_a_token(clients: &mut [Client]) {
         assert_eq!(race(clients, "DEL l:a"), [":0", ":0", ":1"]);
         clients[0].expect("SET l:a x => +OK");
         assert_eq!(race(clients, "GETDEL l:a"), ["$-1", "$-1", "x"]);
-        clients[0].expect("SET l:a x => +OK; SET l:b x => +OK");
-        let mut replies = race(clients, "DEL l:a l:none l:b");
-        replies.retain(|it| it != ":0" && !it.contains("--redis-multi batch"));
-        assert!(replies.len() <= 1, "{replies:?}");
-        clients[0].expect("EXISTS l:a l:b => :0");
     }
-    clients[0].expect("SET l:a x => +OK; SET l:b x => +OK; DEL l:b l:none l:a l:b => :2");
-}
-
-fn a_delete_falls_before_or_after_each_write(clients: &mut [Client]) {
-    let [deleter, writer, ..] = clients else { unreachable!() };
-    for _ in 0..ROUNDS {
-        writer.expect("SET l:a old => +OK; SET l:x old => +OK; DEL l:y => :…");
-        deleter.send("DEL l:a l:x l:y");
-        writer.expect("SET l:y new => +OK; SET l:x new => +OK");
-        let reply = deleter.reply();
-        let left = match reply.as_str() {
-            ":2" => &["[$-1 new new]"][..],
-            ":3" => &["[$-1 new $-1]", "[$-1 $-1 $-1]"],
-            _ if reply.contains("--redis-multi batch") => continue,
-            _ => panic!("{reply}"),
-        };
-        let found = writer.ask("MGET l:a l:x l:y");
-        assert!(left.contains(&found.as_str()), "{reply}, and then {found}");
-    }
+    clients[0].expect("SET l:a x => +OK; DEL l:a l:a => :1");
 }
 
 fn a_release_waits_for_its_write(clients: &mut [Client]) {

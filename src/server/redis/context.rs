@@ -11,6 +11,10 @@ use quorate_config::RedisCounts;
 use quorate_protocol::{Node, Now};
 use quorate_strategies::conflict::Answer;
 
+const SEVERAL_KEYS: &str = "the command writes several keys, and nothing is atomic across keys. \
+    Send a command for each, or set `cluster.redis_multi: batch` (`--redis-multi batch`), with \
+    which commands and pipelines are atomic and ordered only for each key";
+
 pub struct Context<'a> {
     pub node: &'a Node,
     pub now: Now,
@@ -51,6 +55,11 @@ impl Context<'_> {
         let counts = self.session.handle.config.extras.cluster.redis_counts;
         let is_allowed = counts == RedisCounts::Estimate || self.kind(key) == Kind::Linearizable;
         if is_allowed { Ok(()) } else { Err(suggestion::no_exact_count(self)) }
+    }
+
+    /// For a write of so many different keys.
+    pub fn require_batch_for(&self, keys: usize) -> Result<(), Error> {
+        if keys <= 1 || self.session.batches() { Ok(()) } else { Err(Error::new(SEVERAL_KEYS)) }
     }
 
     pub fn now_ms(&self) -> u64 {

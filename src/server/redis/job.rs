@@ -81,18 +81,9 @@ pub fn each_part(
     part: impl FnMut(&mut Context, usize) -> Option<Next> + Send + 'static,
     then: impl FnOnce(&mut Context, Vec<Value>) -> Next + Send + 'static,
 ) -> Next {
-    each_in_lanes(LANES, part, then)
-}
-
-/// The same with at most so many parts at a time.
-pub fn each_in_lanes(
-    lanes: usize,
-    part: impl FnMut(&mut Context, usize) -> Option<Next> + Send + 'static,
-    then: impl FnOnce(&mut Context, Vec<Value>) -> Next + Send + 'static,
-) -> Next {
     let (replies, bytes, running, error) = Default::default();
     let (part, then) = (Box::new(part), Box::new(then));
-    Ok(Step::Each(Box::new(Each { part, then, lanes, replies, bytes, running, error })))
+    Ok(Step::Each(Box::new(Each { part, then, replies, bytes, running, error })))
 }
 
 type Part = Box<dyn FnMut(&mut Context, usize) -> Option<Next> + Send>;
@@ -100,7 +91,6 @@ type Part = Box<dyn FnMut(&mut Context, usize) -> Option<Next> + Send>;
 pub struct Each {
     part: Part,
     then: Then<Vec<Value>>,
-    lanes: usize,
     /// One for each part that has started.
     replies: Vec<Value>,
     bytes: usize,
@@ -110,7 +100,7 @@ pub struct Each {
 
 impl Each {
     fn start_part(&mut self, cx: &mut Context) -> Option<(usize, Next)> {
-        if self.error.is_some() || self.running >= self.lanes.min(cx.session.window()) {
+        if self.error.is_some() || self.running >= LANES.min(cx.session.window()) {
             return None;
         }
         let part = self.replies.len();

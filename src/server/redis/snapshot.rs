@@ -4,16 +4,16 @@
 //! began. If only one key has changed, its answer is kept, and its read is the moment at which the
 //! others must have had their versions. So one busy key does not prevent a snapshot.
 
-use super::context::{Context, Continuation};
+use super::context::Context;
 use super::error::Prefix;
-use super::job::{Next, Then, each_part, reply};
+use super::job::{Next, each_part, reply};
 use super::reply::Value;
 use super::versions::Moment;
 use bytes::Bytes;
 use quorate_strategies::conflict::Answer;
 use std::sync::Arc;
 
-pub const PASSES: usize = 16;
+const PASSES: usize = 16;
 
 const BUSY: &str = "the keys kept changing, so they were not read at one moment. Read them one by \
     one, or start the nodes with `--redis-multi batch`, which reads each at its own moment";
@@ -24,7 +24,7 @@ type Show = fn(&Context, &[u8], Answer) -> Value;
 struct Snapshot {
     keys: Arc<[Bytes]>,
     show: Show,
-    finish: Then<Vec<Value>>,
+    finish: fn(Vec<Value>) -> Value,
     passes: usize,
 }
 
@@ -36,21 +36,16 @@ struct Kept {
 }
 
 /// With `redis_multi: batch`, each key is read once.
-pub fn read(
-    cx: &Context,
-    keys: &[Bytes],
-    show: Show,
-    finish: impl Continuation<Vec<Value>>,
-) -> Next {
+pub fn read(cx: &Context, keys: &[Bytes], show: Show, finish: fn(Vec<Value>) -> Value) -> Next {
     let keys = Arc::<[Bytes]>::from(keys);
     if keys.len() > 1 && !cx.session.batches() {
-        return Snapshot { keys, show, finish: Box::new(finish), passes: 1 }.pass(cx, None);
+        return Snapshot { keys, show, finish, passes: 1 }.pass(cx, None);
     }
     let part = move |cx: &mut Context, index| {
         let key = Bytes::clone(keys.get(index)?);
         Some(cx.read(&keys[index], move |cx, answer| reply(show(cx, &key, answer))))
     };
-    each_part(part, finish)
+    each_part(part, move |_, values| reply(finish(values)))
 }
 
 impl Snapshot {
@@ -75,7 +70,7 @@ impl Snapshot {
                 _ => None,
             });
             match (changed.next(), changed.next()) {
-                (None, _) => (self.finish)(cx, values),
+                (None, _) => reply((self.finish)(values)),
                 _ if self.passes == PASSES => Err(Prefix::TryAgain.with(BUSY)),
                 (first, second) => {
                     self.passes += 1;

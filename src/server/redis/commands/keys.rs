@@ -4,20 +4,16 @@ use super::whether_applied;
 use crate::redis::arguments::keyword;
 use crate::redis::cell::{Cell, Replied};
 use crate::redis::collection::Type;
-use crate::redis::context::{Context, Continuation, Kind, call};
-use crate::redis::error::{Error, Prefix};
-use crate::redis::job::{Next, Step, each, each_in_lanes, each_part, reply};
+use crate::redis::context::{Context, Kind, call};
+use crate::redis::error::Error;
+use crate::redis::job::{Next, each, reply};
 use crate::redis::reply::Value;
 use crate::redis::{program, snapshot, suggestion};
 use bytes::Bytes;
 use indexmap::IndexSet;
+use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Condition, Update};
-use quorate_api::{Failure, Operation, Request};
 use quorate_strategies::conflict::Answer;
-
-const CHANGED: &str = "another client changed one of the keys before it was deleted, and nothing is \
-    atomic across keys. Send a DEL for each, or start the nodes with `--redis-multi batch`, which \
-    deletes each key on its own";
 
 /// How many parts of a command have replied 1.
 pub fn count(replies: &[Value]) -> usize {
@@ -26,69 +22,14 @@ pub fn count(replies: &[Value]) -> usize {
 
 pub fn exists(cx: &mut Context, keys: &[Bytes]) -> Next {
     let is_there = |_: &Context, _: &[u8], answer: Answer| Value::from(!answer.values.is_empty());
-    snapshot::read(cx, keys, is_there, |_: &mut Context, found: Vec<Value>| reply(count(&found)))
+    snapshot::read(cx, keys, is_there, |found| count(&found).into())
 }
 
 pub fn del(cx: &mut Context, keys: &[Bytes]) -> Next {
     keys.iter().try_for_each(|key| cx.require_count(key))?;
     let keys = Vec::from_iter(IndexSet::<_>::from_iter(keys.iter().cloned()));
-    if keys.len() > 1 && !cx.session.batches() {
-        let is_exact = keys.iter().all(|key| cx.kind(key) == Kind::Linearizable);
-        if is_exact {
-            return delete_snapshot(cx, keys, 1);
-        }
-        let part = move |cx: &mut Context, at| Some(delete_one(cx, keys.get(at..=at)?));
-        return each_in_lanes(1, part, |_, deleted| reply(count(&deleted)));
-    }
+    cx.require_batch_for(keys.len())?;
     each(keys, 1, delete_one, |_, deleted| reply(count(&deleted)))
-}
-
-/// Deletes the versions that the keys had at one moment, so that the command falls wholly before or
-/// after each other write. It can begin again until it has deleted a key.
-fn delete_snapshot(cx: &Context, keys: Vec<Bytes>, passes: usize) -> Next {
-    let version = |_: &Context, _: &[u8], answer: Answer| {
-        Value::from((!answer.values.is_empty()).then_some(answer.context))
-    };
-    let all = keys.clone();
-    snapshot::read(cx, &keys, version, move |cx: &mut Context, versions: Vec<Value>| {
-        let present = Vec::from_iter(all.iter().zip(versions).filter_map(|(key, it)| match it {
-            Value::Bulk(version) => Some((key.clone(), version)),
-            _ => None,
-        }));
-        let Some(first) = present.first().cloned() else { return reply(0usize) };
-        delete_version(cx, first, move |cx, is_deleted| match is_deleted {
-            true => delete_the_rest(present),
-            false if passes < snapshot::PASSES => delete_snapshot(cx, all, passes + 1),
-            false => Err(Prefix::TryAgain.with(CHANGED)),
-        })
-    })
-}
-
-fn delete_the_rest(present: Vec<(Bytes, Bytes)>) -> Next {
-    let total = present.len();
-    let part = move |cx: &mut Context, at: usize| {
-        Some(delete_version(cx, present.get(at + 1)?.clone(), |_, is_deleted| {
-            if is_deleted { reply(true) } else { Err(Error::new(CHANGED)) }
-        }))
-    };
-    each_part(part, move |_, _| reply(total))
-}
-
-/// Continues with whether the key still had that version.
-fn delete_version(
-    cx: &Context,
-    (key, version): (Bytes, Bytes),
-    then: impl Continuation<bool>,
-) -> Next {
-    let request = Request { context: Some(version), ..cx.request(key, Operation::Delete) };
-    Ok(Step::Call(
-        request,
-        Box::new(|cx, answered| match answered {
-            Ok(_) => then(cx, true),
-            Err(Failure::OtherVersion { .. }) => then(cx, false),
-            Err(failure) => Err(failure.into()),
-        }),
-    ))
 }
 
 fn delete_one(cx: &mut Context, arguments: &[Bytes]) -> Next {

@@ -17,9 +17,6 @@ use quorate_api::atomic::{Atomic, Condition, Expiry, Status, Update};
 use quorate_strategies::conflict::Answer;
 use std::collections::HashMap;
 
-const SEVERAL_KEYS: &str = "MSET writes several keys, and nothing is atomic across keys. Send a \
-    SET for each, or start the nodes with `--redis-multi batch`, which writes them in any order";
-
 fn read(
     cx: &Context,
     key: &Bytes,
@@ -46,7 +43,7 @@ pub fn mget(cx: &mut Context, keys: &[Bytes]) -> Next {
         let is_string = type_name(cx, key, &answer) == Type::String.name();
         answer.values.pop().filter(|_| is_string).map(|it| it.payload.value).into()
     }
-    snapshot::read(cx, keys, string, |_, values| reply(Value::Array(values)))
+    snapshot::read(cx, keys, string, Value::Array)
 }
 
 pub fn mget_cell(cell: &mut Cell, _: &[Bytes]) -> Replied {
@@ -183,9 +180,7 @@ pub fn mset(cx: &mut Context, arguments: &[Bytes]) -> Next {
         check(cx, key, value)?;
         last.insert(&key[..], pair);
     }
-    if last.len() > 1 && !cx.session.batches() {
-        return Err(Error::new(SEVERAL_KEYS));
-    }
+    cx.require_batch_for(last.len())?;
     fn one(cx: &mut Context, pair: &[Bytes]) -> Next {
         match cx.kind(&pair[0]) {
             Kind::Linearizable => program::run_command(cx, "set", pair),

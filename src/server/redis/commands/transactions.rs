@@ -17,7 +17,7 @@ use indexmap::IndexMap;
 
 const SEVERAL_KEYS: &str = "the block uses several keys, and nothing is atomic across keys. Use a \
     plain pipeline (redis-py: pipeline(transaction=False)), or start the nodes with `--redis-multi \
-    batch`, which runs such a block atomically per key";
+    batch`, with which blocks and pipelines are atomic and ordered only for each key";
 
 const WATCHED_KEY: &str = "WATCH guards one key, and its block may use only that key";
 
