@@ -101,6 +101,17 @@ fn reads_follow_the_order_of_writes(clients: &mut [Client], prefix: &str) {
 }
 
 #[test]
+fn a_release_does_not_run_behind_a_write_that_must_be_repeated() {
+    let (mut cluster, ports) = start(2, "keyspaces: [{name: one, prefix: 'lock', r: one, w: one}]");
+    let mut client = Client::new(ports[0]);
+    until("a write succeeds", || client.ask("SET lock held") == "+OK");
+    cluster.kill(2);
+    until("a write is refused", || client.ask("SET data new").starts_with("-TRYAGAIN"));
+    client.expect("SET data new => -TRYAGAIN…; SET lock free => -TRYAGAIN not run…");
+    client.expect("GET lock => held; SET lock free => +OK");
+}
+
+#[test]
 fn a_new_node_without_a_file_serves_all_commands_and_an_old_one_keeps_its_keys() {
     for (flags, of_http, deleted) in [(&[][..], 404, ":1"), (&["--profile=none"], 200, "-ERR…")] {
         let (mut cluster, redis) = (Cluster::prepare(1, "{}"), free_addresses(1)[0]);

@@ -39,7 +39,7 @@ pub(super) const READ_WEIGHT: usize = 4;
 const LINGER_US: u64 = 5_000_000;
 
 const AFTER_DOUBT: &str =
-    "not run, because an earlier write of this pipeline may still take effect";
+    "not run, because an earlier write of this pipeline has failed or may still take effect";
 
 /// Travels with a request to the node, and says how its command continues.
 pub struct Ticket {
@@ -70,7 +70,8 @@ pub struct Connection {
     parser: Parser,
     pipeline: Pipeline<Job>,
     reads: Reads<Ticket>,
-    /// The commands below this number were sent behind a write whose outcome is unknown.
+    /// The commands below this number were sent behind a write that may yet take effect, by
+    /// itself or because its client repeats it.
     doubted: u64,
     /// Sums over the jobs in the pipeline.
     job_bytes: usize,
@@ -382,7 +383,8 @@ impl Connection {
         let job = self.pipeline.item(ticket.number);
         job.may_have_written |= may_have_written;
         job.silence = job.silence.take().or(silence);
-        if may_have_written && answered.is_err() {
+        let is_repeatable = |it: &Failure| ticket.is_write && it.may_be_retried();
+        if answered.as_ref().is_err_and(|it| may_have_written || is_repeatable(it)) {
             // With a backlog, all commands count until the socket is empty.
             self.doubted = if self.needs_input { self.pipeline.end() } else { u64::MAX };
         }
