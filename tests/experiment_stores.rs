@@ -86,6 +86,15 @@ expect: [durability, 'failed > 30%']",
 }
 
 #[test]
+fn resp_keeps_the_redis_settings_of_its_experiment() {
+    let deletes = "load: {rate: 50}\nworkload: {proportions: {delete: 1}}";
+    for (cluster, failed) in [("{}", "< 50%"), ("{redis_counts: refuse}", "> 50%")] {
+        let said = over_resp(&format!("{deletes}\ncluster: {cluster}\nexpect: failed {failed}"));
+        assert!(said.contains("Passed"), "{said}");
+    }
+}
+
+#[test]
 fn resp_refuses_what_needs_versions() {
     for lines in [
         "load: {rate: 9, context: last_seen}",

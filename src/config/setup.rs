@@ -67,14 +67,14 @@ pub struct ClusterExtras {
     /// With `refuse`, a Redis `MSET`, `DEL` or `MULTI` block with several keys is refused, and a
     /// pipeline takes effect in order. With `batch`, they all run concurrently for different keys,
     /// and are atomic and ordered only for each key.
-    #[serde(skip_serializing_if = "RedisMulti::refuses")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("default" = "refuse"))]
-    pub redis_multi: RedisMulti,
+    pub redis_multi: Option<RedisMulti>,
     /// What becomes of the Redis commands `DEL`, `INCR`, `SADD` and `SREM` on keys that are not
     /// linearizable: `refuse`, or `estimate`, with which two clients can get the same count.
-    #[serde(skip_serializing_if = "RedisCounts::refuses")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("default" = "refuse"))]
-    pub redis_counts: RedisCounts,
+    pub redis_counts: Option<RedisCounts>,
     /// Threads that read, write and encrypt for the connections of Redis clients and of the Rust
     /// library. With 0, the thread that runs the protocol does that. Each needs a free core.
     #[serde(skip_serializing_if = "is_zero")]
@@ -102,12 +102,6 @@ pub enum RedisMulti {
     Batch,
 }
 
-impl RedisMulti {
-    fn refuses(&self) -> bool {
-        *self == RedisMulti::Refuse
-    }
-}
-
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -115,12 +109,6 @@ pub enum RedisCounts {
     #[default]
     Refuse,
     Estimate,
-}
-
-impl RedisCounts {
-    fn refuses(&self) -> bool {
-        *self == RedisCounts::Refuse
-    }
 }
 
 /// More fields of `cluster.replication`.

@@ -54,12 +54,13 @@ impl Cluster {
         self
     }
 
-    /// The load sends independent requests over shared connections, and uses no count.
+    /// The load sends independent requests over shared connections, and uses no count. An
+    /// experiment may still set either, to measure what it costs.
     pub(crate) fn with_redis_ports(mut self, are_open: bool) -> Cluster {
         self.redis_ports = are_open.then(Default::default);
         if are_open {
-            self.extras.cluster.redis_multi = quorate_config::RedisMulti::Batch;
-            self.extras.cluster.redis_counts = quorate_config::RedisCounts::Estimate;
+            self.extras.cluster.redis_multi.get_or_insert(quorate_config::RedisMulti::Batch);
+            self.extras.cluster.redis_counts.get_or_insert(quorate_config::RedisCounts::Estimate);
         }
         self
     }
