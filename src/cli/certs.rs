@@ -117,7 +117,7 @@ impl Args {
         }
         let (mut users, mut has_changed) = (Users::load(&path)?, false);
         for (name, certificate) in logins {
-            has_changed |= users.allow(name, *certificate);
+            has_changed |= users.users.contains_key(name) && users.allow(name, *certificate);
         }
         Ok(has_changed.then(|| (USERS.into(), users.to_yaml(), PUBLIC)))
     }

@@ -31,8 +31,8 @@ enum Command {
 #[group(skip)]
 pub struct Flags {
     /// `redis` gives a new cluster 16 linearizable Redis databases, and allows long keys. With
-    /// `none`, Redis clients share the keys of HTTP and gRPC clients [default without a file: only
-    /// the databases]
+    /// `none`, Redis clients share the keys of HTTP and gRPC clients. Without this flag and without
+    /// a node file, a new cluster gets the databases, but not the long keys
     #[arg(long, value_parser = ["redis", "none"])]
     profile: Option<String>,
     /// `batch` allows a Redis MSET, DEL or MULTI block with several keys, and runs a pipeline's commands

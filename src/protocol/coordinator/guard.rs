@@ -5,7 +5,8 @@ use crate::step_context::StepContext;
 use quorate_api::guard::{Guarded, Writes};
 use quorate_api::{Failure, Operation, Request};
 
-const CURE: &str = "Use a linearizable keyspace (`quorate keyspace create --linearizable`)";
+const CURE: &str = "Keep such keys under a new prefix, in a linearizable keyspace \
+                    (`quorate keyspace create NAME --prefix PREFIX --linearizable`)";
 
 /// Takes the guard off a request. Returns its [`Guarded::kept_expiry`].
 #[inline]
