@@ -321,19 +321,25 @@ fn a_second_interrupt_ends_at_once_and_leaves_no_files_of_the_nodes() {
 
 #[test]
 fn a_node_that_dies_at_its_start_shows_its_log_and_leaves_nothing() {
-    // A file stands where node n1 wants its folder. The shell keeps its process id, which names the
-    // hidden folder, when it becomes the experiment.
+    // The path leaves room for a node's file, but not for the files in its folder.
+    const PATH_MAX: usize = if cfg!(target_os = "linux") { 4_096 } else { 1_024 };
+    let length = PATH_MAX - "/results/short/.running-1234567/001/n1.yaml\0".len();
     let bench = Bench::new(SHORT);
-    let script = "d=\"$0/short/.running-$$/001\"; mkdir -p \"$d\"; : > \"$d/n1\"; exec \"$@\"";
-    let experiment = bench.command(&[]);
-    let mut shell = Command::new("sh");
-    shell.arg("-c").arg(script).arg(bench.results()).arg(PROGRAM).args(experiment.get_args());
-    let output = shell.output().unwrap();
+    let mut deep = bench.folder.path().to_path_buf();
+    while let room @ 2.. = length - deep.as_os_str().len() {
+        deep.push("d".repeat((room - 1).min(200)));
+    }
+    std::fs::create_dir_all(&deep).unwrap();
+    let output = experiment(&deep, SHORT).output().unwrap();
     assert_eq!(output.status.code(), Some(2));
     let text = stderr(&output);
-    assert!(text.contains("node n1 exited unexpectedly"), "{text}");
-    assert!(text.contains("its last log lines:") && text.contains("/001/n1"), "{text}");
-    assert!(!bench.results().exists());
+    let has_died = |id| text.contains(&format!("node n{id} exited unexpectedly"));
+    let id = (1..=3).find(has_died).expect(&text);
+    assert!(
+        text.contains("its last log lines:") && text.contains(&format!("/001/n{id}")),
+        "{text}"
+    );
+    assert!(!deep.join("results").exists());
     assert!(bench.nodes().is_empty());
 }
 

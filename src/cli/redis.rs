@@ -35,8 +35,8 @@ pub struct Flags {
     /// a node file, a new cluster gets the databases, but not the long keys
     #[arg(long, value_parser = ["redis", "none"])]
     profile: Option<String>,
-    /// `batch` allows a Redis MSET, DEL or MULTI block with several keys, and runs a pipeline's commands
-    /// on different keys in any order [default: refuse]
+    /// `batch` allows a Redis MSET, DEL or MULTI block with several keys, and runs a pipeline's
+    /// commands on different keys in any order [default: refuse]
     #[arg(long, value_name = "MODE", value_parser = ["refuse", "batch"])]
     redis_multi: Option<String>,
     /// `estimate` allows DEL, INCR, SADD and SREM on keys that are not linearizable, where two
