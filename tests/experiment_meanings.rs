@@ -66,7 +66,8 @@ expect: failed < 50%",
     fs::remove_file(folder.result().join("SHA256SUMS")).unwrap();
     let said = folder.says("report results/e --answer '{lowest: read.p50}'", 1);
     assert!(said.contains("GUARANTEE VIOLATED: the settings rule out stale reads"), "{said}");
-    let said = folder.says("compare results/e results/e --fail-if 'read.p50 > 2x'", 2);
+    folder.says("experiment e.yaml --out sound", 0);
+    let said = folder.says("compare sound/e results/e --fail-if 'read.p50 > 2x'", 2);
     assert!(said.contains("GUARANTEE VIOLATED: in the later run"), "{said}");
 }
 
@@ -78,7 +79,8 @@ network: {delay: constant(10ms)}
 workload: {base: a, field_count: 1, field_length: 100, request_distribution: uniform}
 load: {rate: 600, arrival: poisson, route: any}
 phases: {settle_s: 0, warm_up_s: 0, measure_s: 4}";
-    let row = &trials(yaml, "--set 'measure=[staleness]'")[0];
+    // A thousand stale reads give their age to 0.2 ms.
+    let row = &trials(yaml, "--set 'measure=[staleness]' --set phases.measure_s=16")[0];
     // Each key has 15 writes a second, so 1 − e^−0.15 of the reads follow one within 10 ms. Two
     // thirds of these ask another replica: 9.3 %.
     assert_within(row, "stale_reads_share", 0.07..=0.12);

@@ -22,7 +22,7 @@ fn run(line: &str, contents: &[u8]) -> (Option<i32>, String) {
 #[test]
 fn utf16_is_read_and_latin1_is_refused_at_its_line() {
     for (line, text) in [
-        (EXPERIMENT, "name: x\nquestion: Café?\n"),
+        (EXPERIMENT, "name: x\nquestion: Café?\nload: {rate: 1}\n"),
         (WORKLOAD, "base: a\nkey_prefix: é\n"),
         (TRACE, "key,op\né,get\n"),
         (SCENARIO, "cluster nodes=3\n# é\n"),
