@@ -9,6 +9,7 @@ use quorate_checks::{
     Action, CHECKS, Check, Finding, History, LAST_READER, LOADER, Names, Outcome, Settings,
     Violation,
 };
+use quorate_schema::text::Text;
 use quorate_schema::unknown;
 use quorate_workloads::decompressed;
 use rayon::iter::ParallelIterator;
@@ -85,7 +86,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     );
     let refused = || format!("cannot check {shown}");
     let input = decompressed(open(&args.file)?).with_context(refused)?;
-    let mut imported = import::read(input, args.single_key).with_context(refused)?;
+    let mut imported = import::read(Text::new(input), args.single_key).with_context(refused)?;
     if let Some(value) = &args.initial {
         anyhow::ensure!(!imported.is_table(), "{shown} is a table: {OWN_START}");
         imported.start_with(value);

@@ -34,7 +34,7 @@ use crate::history::{Action, LOADER, Operation, Outcome, Value};
 use crate::sets::{SetAction, SetOperation};
 use model::Model;
 use source::Source;
-use std::io::Read;
+use std::io::BufRead;
 
 /// The most rows of a table, or events of Jepsen. An experiment records ten million operations, and
 /// adds the loaded values and the last reads.
@@ -165,14 +165,17 @@ impl Imported {
 
 /// The first characters of a long text.
 fn shorten(text: &str) -> String {
-    const LONGEST: usize = 40;
-    match text.char_indices().nth(LONGEST) {
+    first_characters(text, 40)
+}
+
+fn first_characters(text: &str, most: usize) -> String {
+    match text.char_indices().nth(most) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_string(),
     }
 }
 
-/// Reads a history in any supported format.
+/// Reads a history in any supported format. Its lines end with a line feed.
 ///
 /// # Errors
 /// With the line, what was found, and what is allowed.
@@ -180,12 +183,12 @@ pub fn import(text: &str) -> Result<Imported, Error> {
     read(text.as_bytes(), false)
 }
 
-/// Like [`import`], from the bytes of a file. `single_key`: a pair in a Jepsen history is a value,
-/// never `[KEY VALUE]`.
+/// Like [`import`], from a decoder that gives whole characters. `single_key`: a pair in a Jepsen
+/// history is a value, never `[KEY VALUE]`.
 ///
 /// # Errors
 /// Those of [`import`], also if the input cannot be read or is not text.
-pub fn read(mut input: impl Read, single_key: bool) -> Result<Imported, Error> {
+pub fn read(mut input: impl BufRead, single_key: bool) -> Result<Imported, Error> {
     parse(Source::new(&mut input, source::ITEM_BYTES)?, single_key)
 }
 

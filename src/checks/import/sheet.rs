@@ -4,7 +4,6 @@ use super::source::Source;
 use super::table::HEADER;
 use super::{Error, shorten};
 use csv::{ReaderBuilder, StringRecord};
-use quorate_schema::text::excerpt;
 use std::io::{self, Read};
 
 const COLUMNS: usize = 7;
@@ -74,7 +73,7 @@ impl Sheet {
                 // Prose in a log may have some of these words.
                 let enough = if separator == ' ' { COLUMNS } else { 2 };
                 if named >= enough && named > most {
-                    let header = excerpt(header.trim_end());
+                    let header = super::first_characters(header.trim_end(), 100);
                     (most, found) = (named, Some((start, Sheet { header, line, separator })));
                 }
             }

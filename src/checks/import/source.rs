@@ -1,8 +1,7 @@
 //! The part of a history's text that is being parsed. The whole text may not fit in memory.
 
 use super::Error;
-use quorate_schema::text::Text;
-use std::io::Read;
+use std::io::{self, BufRead};
 
 /// The limit of one row, line or event.
 pub const ITEM_BYTES: usize = 32 << 20;
@@ -10,7 +9,7 @@ pub const ITEM_BYTES: usize = 32 << 20;
 const TEXT_BYTES: u64 = 4 << 30;
 
 pub struct Source<'a> {
-    input: Text<&'a mut dyn Read>,
+    input: &'a mut dyn BufRead,
     item_bytes: usize,
     text: String,
     /// Where the rest begins in `text`, and on which line.
@@ -21,8 +20,8 @@ pub struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
-    pub fn new(input: &'a mut dyn Read, item_bytes: usize) -> Result<Source<'a>, Error> {
-        let (input, text) = (Text::new(input), String::new());
+    pub fn new(input: &'a mut dyn BufRead, item_bytes: usize) -> Result<Source<'a>, Error> {
+        let text = String::new();
         let mut source =
             Source { input, item_bytes, text, at: 0, line: 1, total_bytes: 0, has_ended: false };
         source.fill()?;
@@ -63,11 +62,14 @@ impl<'a> Source<'a> {
     fn fill(&mut self) -> Result<(), Error> {
         self.text.drain(..std::mem::take(&mut self.at));
         while !self.has_ended && self.text.len() <= 2 * self.item_bytes {
-            let problem = match self.input.next_piece() {
+            let piece = self.input.fill_buf();
+            let problem = match piece.and_then(|it| str::from_utf8(it).map_err(io::Error::other)) {
                 Ok(piece) if self.total_bytes + piece.len() as u64 <= TEXT_BYTES => {
                     self.total_bytes += piece.len() as u64;
                     self.has_ended = piece.is_empty();
                     self.text.push_str(piece);
+                    let bytes = piece.len();
+                    self.input.consume(bytes);
                     continue;
                 }
                 Ok(_) => super::beyond(TEXT_BYTES as usize, "bytes of text"),

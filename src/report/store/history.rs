@@ -35,6 +35,8 @@ mod tests {
         let packed = pack(&import(&table).unwrap().operations).unwrap();
         assert!(packed.len() < table.len() / 20);
         assert_eq!(io::read_to_string(GzDecoder::new(&packed[..])).unwrap(), table);
-        assert!(read(GzDecoder::new(&packed[..packed.len() - 9]), false).is_err());
+        assert!(
+            read(io::BufReader::new(GzDecoder::new(&packed[..packed.len() - 9])), false).is_err()
+        );
     }
 }

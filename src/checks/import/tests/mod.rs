@@ -3,8 +3,14 @@
 mod formats;
 mod properties;
 
-use super::{import, table};
+use super::table;
 use crate::{Action, CHECKS, History, LAST_READER, LOADER, Operation, Outcome, Settings, Value};
+use quorate_schema::text::Text;
+
+/// Decodes the text as the command line does.
+fn import(text: &str) -> Result<super::Imported, super::Error> {
+    super::read(Text::new(text.as_bytes()), false)
+}
 
 fn operations(text: &str) -> Vec<Operation> {
     import(text).unwrap().operations

@@ -113,7 +113,7 @@ impl<R: Read> Read for Trickle<R> {
 }
 
 fn in_parts(input: impl Read, item_bytes: usize) -> Result<Imported, Error> {
-    parse(Source::new(&mut Trickle(input), item_bytes)?, false)
+    parse(Source::new(&mut Text::new(Trickle(input)), item_bytes)?, false)
 }
 
 #[test]
