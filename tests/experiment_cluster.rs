@@ -333,7 +333,7 @@ fn a_node_that_dies_at_its_start_shows_its_log_and_leaves_nothing() {
     let output = experiment(&deep, SHORT).output().unwrap();
     assert_eq!(output.status.code(), Some(2));
     let text = stderr(&output);
-    let has_died = |id| text.contains(&format!("node n{id} exited unexpectedly"));
+    let has_died = |id: &u8| text.contains(&format!("node n{id} exited unexpectedly"));
     let id = (1..=3).find(has_died).expect(&text);
     assert!(
         text.contains("its last log lines:") && text.contains(&format!("/001/n{id}")),

@@ -87,8 +87,8 @@ expect: [durability, 'failed > 30%']",
 
 #[test]
 fn resp_keeps_the_redis_settings_of_its_experiment() {
-    let deletes = "load: {rate: 50}\nworkload: {proportions: {delete: 1}}";
-    for (cluster, failed) in [("{}", "< 50%"), ("{redis_counts: refuse}", "> 50%")] {
+    let deletes = "load: {rate: 50}\nworkload: {proportions: {read: 0.5, delete: 0.5}}";
+    for (cluster, failed) in [("{}", "< 20%"), ("{redis_counts: refuse}", "> 20%")] {
         let said = over_resp(&format!("{deletes}\ncluster: {cluster}\nexpect: failed {failed}"));
         assert!(said.contains("Passed"), "{said}");
     }
