@@ -6,7 +6,7 @@ use std::process::Command;
 
 const EXPERIMENT: &str = "experiment f.yaml --dry-run";
 const WORKLOAD: &str = "experiment quorum --dry-run --set workload=./f.yaml";
-const TRACE: &str = "experiment quorum --dry-run --set workload=f.csv";
+const TRACE: &str = "experiment smoke --dry-run --set targets=[] --set workload=f.csv";
 const SCENARIO: &str = "sim --script f.yaml";
 
 /// The exit code and the errors of a command whose file has these contents.

@@ -62,11 +62,11 @@ fn two_empty_disks_of_three_wait_for_an_operator_and_one_does_not() {
     cluster.spawn(2);
     await_metric(&cluster, 2, "quorate_awaits_admission 1");
     assert!((1..=3).all(|node| status(&cluster, node, "GET", "lock:token", "") == 503));
-    let (_, said) = run(&cluster, "status");
-    assert!(
-        said.contains("n1 has an empty or restored disk") && said.contains("cluster recover"),
-        "{said}"
-    );
+    // Until n1 hears n2 again, it names that as its problem.
+    common::until("the status names the recovery", || {
+        let (_, said) = run(&cluster, "status");
+        said.contains("n1 has an empty or restored disk") && said.contains("cluster recover")
+    });
 
     let (code, said) = run(&cluster, "cluster recover");
     assert!(code == 1 && said.contains("lost disks: n1, n2") && said.contains("100 %"), "{said}");
