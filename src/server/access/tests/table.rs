@@ -10,6 +10,7 @@ use Need::*;
 use prost::Message;
 use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Update};
+use quorate_api::guard::Writes;
 use quorate_api::scan::Scan;
 use quorate_security::{Authority, Credentials, Subject};
 use quorate_security::{Grant, Role, TokenHash};
@@ -106,6 +107,8 @@ fn operations() -> Vec<(Operation, Need)> {
         (Operation::Increment(1), Write),
         (Atomic::new(Update::Add(1)).into(), Write),
         (Operation::GetNewest, Read),
+        (Operation::Get.needing(Writes::Lossless), Read),
+        (Operation::Delete.needing(Writes::Conditional), Write),
         (Operation::Set(SetChange::add(["a"])), Write),
         (Operation::Scan(own), Read),
         (Operation::Scan(Box::default()), Admin),
