@@ -78,7 +78,9 @@ fn of_reply(reply: Reply) -> Outcome {
 
 pub fn request(operation: &Operation) -> Request {
     let (key, operation) = ("app-key".into(), operation.clone());
-    Request { key, operation, level: None, context: None, timeout_ms: None, sloppy: None }
+    // A condition without a version is malformed.
+    let context = matches!(operation, Operation::Guarded(_)).then(Default::default);
+    Request { key, operation, level: None, context, timeout_ms: None, sloppy: None }
 }
 
 fn connector(who: &Who) -> Connector {
