@@ -6,7 +6,7 @@ use crate::collect::distinct;
 use crate::number;
 use crate::record::{TrialRecord, Value, deciding, is_kind, kinds_of, usage};
 use quorate_checks::statistics::{
-    Comparison, WIDEST, compare, compare_sums, mean_interval, median_interval, zeros_agree,
+    Comparison, compare, compare_sums, mean_interval, median_interval, zeros_agree,
 };
 
 /// The share of operations that may fail by default.
@@ -20,7 +20,7 @@ pub(crate) struct Estimate {
     pub trials: usize,
     /// The lowest and the highest trial.
     pub range: (f64, f64),
-    /// The 95 % confidence interval of `value`. None of a single trial, or of a few far apart.
+    /// The 95 % confidence interval of `value`. None of a single trial.
     pub interval: Option<(f64, f64)>,
     /// If trials know only bounds: the middle lower and upper one. `value` is the worse of them.
     pub bounds: Option<(f64, f64)>,
@@ -36,7 +36,6 @@ impl Estimate {
         // Too few trials for ranks need a model, in which mean and median coincide.
         let interval = median_interval(values).or_else(|| match range.0 > 0.0 {
             true => mean_interval(&Vec::from_iter(values.iter().map(|it| it.ln())))
-                .filter(|(low, high)| high - low <= 2.0 * WIDEST.ln())
                 .map(|(low, high)| (low.exp(), high.exp())),
             false => mean_interval(values),
         });
