@@ -87,11 +87,11 @@ n2 has fenced other/
   6918.700 ms  n3 lives in epoch 3
   6918.900 ms  n1 lives in epoch 3
   6918.900 ms  n2 lives in epoch 3
-  8802.150 ms  n3 has read its data from the other owners
-  8918.700 ms  n1 lives in epoch 4
-  8918.900 ms  n2 lives in epoch 4
-  8918.900 ms  n3 lives in epoch 4
-  8921.000 ms  n1 lives in epoch 5
-  8921.200 ms  n2 lives in epoch 5
-  8921.200 ms  n3 lives in epoch 5
+  8819.550 ms  n3 has read its data from the other owners
+  9018.700 ms  n1 lives in epoch 4
+  9018.900 ms  n2 lives in epoch 4
+  9018.900 ms  n3 lives in epoch 4
+  9021.000 ms  n1 lives in epoch 5
+  9021.200 ms  n2 lives in epoch 5
+  9021.200 ms  n3 lives in epoch 5
 n2 has cart/ conflict=or_set
