@@ -24,7 +24,7 @@ with_cargo() {
   done
   # With a test among the targets, the dependencies have the same features as in `cargo test`.
   env -C "$source" CARGO_INCREMENTAL=0 cargo build --quiet --locked --target-dir target \
-    "${plain[@]}" --no-default-features --bin quorate --test engine_crash &
+    "${plain[@]}" --bin quorate --test engine_crash &
   trap 'kill $!; exit 143' TERM
   wait $!
   trap - TERM
