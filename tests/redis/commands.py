@@ -73,7 +73,9 @@ class Commands:
     def next(self):
         name, *arguments = self.expand(self.pick(RARE if self.chance(0.04) else FORMS))
         if self.chance(0.05) and name.upper() not in ["SPOP", "SRANDMEMBER"]:
-            arguments = self.pick([arguments[:-1], arguments[:1], [], [*arguments, "extra"]])
+            has_one_key = name.upper() in ["DEL", "UNLINK"] and not self.batches
+            extra = arguments[0] if has_one_key else "extra"
+            arguments = self.pick([arguments[:-1], arguments[:1], [], [*arguments, extra]])
         return [name, *arguments]
 
     def on_key(self, key):
