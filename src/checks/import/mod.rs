@@ -13,8 +13,8 @@
 //! An operation that ended with `:info`, or not at all, has an unknown outcome: it may still be
 //! done. One that ended with `:fail` was certainly not done.
 //!
-//! The text is read once, and only keys and values are kept of it. With the limits on their size
-//! and on the number of rows, a history is judged within 4 GB.
+//! The text is read once, and only keys and values are kept of it. Their size and the number of
+//! rows are limited.
 
 mod calls;
 mod edn;
