@@ -60,6 +60,15 @@ fn a_run_has_resource_usage_only_where_the_platform_measures_it() {
 }
 
 #[test]
+fn a_node_without_users_starts_only_where_it_can_tell_accounts_apart() {
+    let folder = tempfile::tempdir().unwrap();
+    let can_tell = quorate_platform::tells_accounts();
+    let checked = quorate(folder.path(), &["serve", "--check"], if can_tell { 0 } else { 2 });
+    assert_eq!(stderr(&checked).contains("`cluster.trusted_network: true`"), !can_tell);
+    quorate(folder.path(), &["serve", "--check", "--set", "cluster.trusted_network=true"], 0);
+}
+
+#[test]
 fn a_tied_program_dies_with_its_parent() {
     let program = "echo up; for i in $(seq 60); do sleep 1; done; echo survived";
     let script = &format!("\"$0\" tied $$ -- sh -c '{program}' & wait");

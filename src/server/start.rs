@@ -66,6 +66,13 @@ pub enum ServeError {
          `cluster.trusted_network: true`"
     )]
     Unprotected { address: Address },
+    #[error(
+        "this node has no users, and cannot learn which account has connected, so every local \
+         account would have full access. On Linux, allow it netlink sockets (for systemd, add \
+         `AF_NETLINK` to `RestrictAddressFamilies`). Otherwise set `cluster.tls` and \
+         `cluster.users`, or, if all accounts are trusted, `cluster.trusted_network: true`"
+    )]
+    UnknownAccounts,
     #[error(transparent)]
     Settings(#[from] BadSettings),
     #[error(transparent)]
@@ -182,12 +189,6 @@ pub fn run_setup(
     for it in config.warnings() {
         tracing::warn!("`{}` is {}; recommended: {}", it.field, it.found, it.allowed);
     }
-    if security.is_private() && !quorate_platform::tells_accounts() {
-        tracing::warn!(
-            "this system does not tell whose a connection is, so every local account has full \
-             access; `cluster.users` prevents that"
-        );
-    }
     listener::raise_limit();
     super::strategies::watch(&config);
     let mut builder = match config.threads {
@@ -219,6 +220,9 @@ pub fn run_setup(
 pub fn check(config: &NodeConfig) -> Result<(), ServeError> {
     if let Some(address) = config.unprotected() {
         return Err(ServeError::Unprotected { address: address.clone() });
+    }
+    if config.cluster.is_private() && !quorate_platform::tells_accounts() {
+        return Err(ServeError::UnknownAccounts);
     }
     if config.join.is_empty() && config.cluster_id.is_none() {
         let settings = Settings::from_config(config, 0);

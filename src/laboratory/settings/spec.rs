@@ -276,7 +276,7 @@ pub struct ClusterSpec {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub huge_pages: bool,
     /// Run with TLS and access control, using certificates made for this cluster. Default: only on
-    /// remote hosts, where `false` declares the network trusted.
+    /// remote hosts and on systems other than Linux, where `false` declares the network trusted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<bool>,
     /// Key prefixes with their own conflict strategy and defaults. A workload runs in the keyspace

@@ -65,6 +65,11 @@ impl Cluster {
         self
     }
 
+    /// Whether nodes without users could not keep others out.
+    fn is_exposed(&self) -> bool {
+        self.fleet.is_remote() || !quorate_platform::tells_accounts()
+    }
+
     pub(crate) fn with_nodes(
         mut self,
         spec: &ClusterSpec,
@@ -73,7 +78,7 @@ impl Cluster {
         stop: &dyn Fn() -> bool,
     ) -> Result<Cluster, Error> {
         self.fault_flag = fault_flag.map(OsString::from);
-        if spec.tls.unwrap_or(self.fleet.is_remote()) {
+        if spec.tls.unwrap_or(self.is_exposed()) {
             self.security = Some(Security::new(&self.fleet)?);
         }
         self.found(spec, seed)?;
@@ -152,8 +157,8 @@ impl Cluster {
         config.set_listen_redis(self.redis_port(member.id).map(Into::into));
         match &self.security {
             Some(security) => security.equip(member, &mut config.cluster)?,
-            // On remote hosts, only `tls: false` gets here.
-            None => config.cluster.trusted_network = self.fleet.is_remote(),
+            // If they are exposed, only `tls: false` gets here.
+            None => config.cluster.trusted_network = self.is_exposed(),
         }
         let text = serde_yaml::to_string(&config).expect("a configuration is always YAML");
         host.write_file(file.clone(), text.into())?;
