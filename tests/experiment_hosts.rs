@@ -190,3 +190,16 @@ fn bad_hosts_are_refused_before_any_trial() {
         assert!(!site.0.path().join("results").exists() && site.processes() == 0);
     }
 }
+
+#[test]
+fn a_long_simulated_trial_says_how_far_it_is_here_and_on_a_host() {
+    let long = "{name: x, question: y, backend: simulation, status_s: 0.2, records: 10, \
+                load: {rate: 2000}, phases: {settle_s: 0, warm_up_s: 0, measure_s: 1000}}";
+    let site = Site::new("");
+    for command in [experiment(site.0.path(), long), site.experiment("a=127.0.0.1", long)] {
+        // The time that is left is known only once the trial has told of some progress.
+        let (mut child, _rest) = start_until(command, "% simulated, 0 of 1 trials ended, about ");
+        kill_process(Pid::from_child(&child), Signal::INT).unwrap();
+        assert_eq!(child.wait().unwrap().code(), Some(130));
+    }
+}

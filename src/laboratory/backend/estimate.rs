@@ -3,7 +3,7 @@
 use super::simulation;
 use crate::plan::reuse::needs_fresh;
 use crate::plan::{Plan, Planned};
-use crate::settings::spec::Backend;
+use crate::settings::spec::{Backend, Phases};
 use crate::stores::cassandra;
 use quorate_report::internal::Search;
 use quorate_report::search;
@@ -60,4 +60,53 @@ pub fn of(plan: &Plan, trials: &[Planned]) -> Duration {
         before = Some(planned);
     }
     Duration::from_secs_f64(seconds)
+}
+
+/// How long the trials `ahead` take, after the real trials that `ran` have `taken` so long. Phases
+/// last as long as they say. All else is as much slower or faster as it has been.
+pub fn corrected(plan: &Plan, (ran, taken): (&[Planned], Duration), ahead: &[Planned]) -> Duration {
+    let is_real = |it: &&Planned| it.backend != Backend::Simulation;
+    let timed_s = |trials: &[Planned]| -> f64 {
+        let of_trial = |it: &Planned| {
+            let Phases { settle_s, warm_up_s, measure_s } =
+                it.phases(plan.spec.phases_on(it.backend));
+            settle_s + warm_up_s + if it.operations().is_some() { 0.0 } else { measure_s }
+        };
+        trials.iter().map(of_trial).sum()
+    };
+    let rest_s = |trials: &[Planned]| of(plan, trials).as_secs_f64() - timed_s(trials);
+    let slowness = match ran {
+        [] => 1.0,
+        _ => (taken.as_secs_f64() - timed_s(ran)).max(0.0) / rest_s(ran),
+    };
+    // The next trial may keep the cluster of the last one.
+    let real = Vec::from_iter(ran.last().into_iter().chain(ahead).filter(is_real).cloned());
+    let (last, next) = real.split_at(ran.len().min(1));
+    let phases = &plan.spec.phases_on(Backend::Simulation);
+    let simulated_s = simulation::expected_s(phases, ahead.iter().filter(|it| !is_real(it)));
+    let real_s = timed_s(next) + slowness * (rest_s(&real) - rest_s(last)).max(0.0);
+    Duration::from_secs_f64(simulated_s + real_s)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::settings::parse::Source;
+
+    #[test]
+    fn slow_loading_corrects_the_estimate_of_the_trials_that_load_again() {
+        for (fresh, expected_s) in [("per_trial", 220.0), ("when_needed", 20.0)] {
+            let text = format!(
+                "{{name: x, question: y, load: {{rate: 9}}, records: 1000000, repeats: 3, \
+                 cluster: {{fresh: {fresh}}}, \
+                 phases: {{settle_s: 0, warm_up_s: 0, measure_s: 10}}}}"
+            );
+            let plan = crate::plan::of_file(&Source { file: "x.yaml".to_string(), text });
+            let (ran, ahead) = plan.trials.split_at(1);
+            let left = corrected(&plan, (ran, Duration::from_secs(110)), ahead).as_secs_f64();
+            assert!((left - expected_s).abs() < 2.0, "{fresh}: {left}");
+            let at_first = corrected(&plan, (&[], Duration::ZERO), &plan.trials);
+            assert_eq!(at_first.as_secs(), expected(&plan).as_secs());
+        }
+    }
 }

@@ -9,4 +9,5 @@ pub mod python;
 pub mod scratch;
 pub mod seeds;
 pub mod shell;
+pub mod status;
 pub mod threads;

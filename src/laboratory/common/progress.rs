@@ -6,11 +6,12 @@
 //! ```
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use parking_lot::Mutex;
 use quorate_report::internal::measure_in_words;
 use quorate_report::text::visible;
 use quorate_report::trial::{Mode, Trial};
-use std::cell::Cell;
 use std::io::{IsTerminal, Write};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// Progress of one run.
@@ -18,8 +19,8 @@ use std::time::{Duration, Instant};
 pub struct Progress {
     /// None: plain lines.
     bar: Option<ProgressBar>,
-    /// When the run is expected to end.
-    end: Cell<Option<Instant>>,
+    /// When the user was last told that the run would end.
+    end: Arc<Mutex<Option<Instant>>>,
 }
 
 impl Progress {
@@ -33,7 +34,7 @@ impl Progress {
             bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
             bar
         });
-        Progress { bar, end: Cell::new(None) }
+        Progress { bar, end: Arc::default() }
     }
 
     /// A line that stays.
@@ -65,17 +66,26 @@ impl Progress {
         }
     }
 
-    /// How long the whole run is expected to take from now on.
+    /// How long the whole run is expected to take from now on. A plain stream is told if the last
+    /// estimate was far off.
     pub fn ends_in(&self, left: Duration) {
-        self.end.set(Instant::now().checked_add(left));
+        match self.left().filter(|_| self.bar.is_none()) {
+            Some(told) if !is_far_off(told, left) => return,
+            Some(_) => self.say(&format!("new estimate: {} left", about(left))),
+            None => {}
+        }
+        *self.end.lock() = Instant::now().checked_add(left);
+    }
+
+    fn left(&self) -> Option<Duration> {
+        self.end.lock().map(|end| end.saturating_duration_since(Instant::now()))
     }
 
     /// How far the step is, 0 to 1, and what is to be said of it now.
     pub fn at(&self, part: f64, message: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_position((part.clamp(0.0, 1.0) * 100.0) as u64);
-            let left = self.end.get().map(|end| end.saturating_duration_since(Instant::now()));
-            let left = left.map(|left| format!("  {} left", length(left))).unwrap_or_default();
+            let left = self.left().map(|it| format!("  {} left", length(it))).unwrap_or_default();
             bar.set_message(visible(&message()) + &left);
         }
     }
@@ -91,6 +101,11 @@ impl Default for Progress {
     fn default() -> Self {
         Progress::new()
     }
+}
+
+/// Whether one time is half as long again as the other, and ten seconds more.
+fn is_far_off(one: Duration, other: Duration) -> bool {
+    one.max(other).as_secs_f64() > 1.5 * one.min(other).as_secs_f64() + 10.0
 }
 
 /// `3 min 20 s`, `45 s`.
@@ -151,6 +166,16 @@ mod tests {
     #[test]
     fn an_estimate_is_never_zero() {
         assert_eq!([400, 600].map(Duration::from_millis).map(about), ["under 1 s", "about 1 s"]);
+    }
+
+    #[test]
+    fn a_plain_stream_gets_a_new_estimate_only_if_the_last_one_is_far_off() {
+        let progress = Progress { bar: None, end: Arc::default() };
+        let hours = |count: u64| {
+            progress.ends_in(Duration::from_secs(3_600 * count));
+            progress.left().map(|it| (it.as_secs_f64() / 3_600.0).round())
+        };
+        assert_eq!([10, 14, 16, 12, 3].map(hours), [10.0, 10.0, 16.0, 16.0, 3.0].map(Some));
     }
 
     #[test]

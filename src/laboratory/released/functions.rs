@@ -117,7 +117,8 @@ pub fn simulate(
     let open = Vec::from_iter(trials.iter().map(|it| it.1.open()));
     let trials = Vec::from_iter(trials.iter().map(|it| it.0.clone()).zip(&open));
     let keep = |place, ending| keep(place, simulation::unbroken(ending)?.trial);
-    simulation::run(bench, &trials, &|_| false, keep)
+    let done = Vec::from_iter(trials.iter().map(|_| simulation::Done::default()));
+    simulation::run(bench, &trials, &done, &|_| false, keep)
 }
 
 /// How long simulated trials should take on this machine.

@@ -14,13 +14,13 @@ use crate::backend::hosts::Reach;
 use crate::backend::other_build;
 use crate::backend::other_build::Left;
 use crate::backend::processes::generators::Clients;
-use crate::backend::processes::status::Status;
 use crate::backend::processes::timeline::Timeline;
 use crate::backend::processes::trial::RealTrial;
 use crate::backend::simulation::Bench;
 use crate::common::error::{Error, SpecError};
 use crate::common::interrupt::Interrupt;
 use crate::common::progress::Progress;
+use crate::common::status::Status;
 use crate::generator::last_reads::{LastReads, Touched};
 use crate::generator::{Clock, LoadResult};
 use crate::plan::other_build::OtherBuild;
@@ -262,7 +262,7 @@ impl<'a> Bench<'a> {
     /// Settings that nodes refuse, nodes that do not find each other, records that cannot be
     /// written.
     pub fn run(&self, id: &str, planned: &Planned) -> Result<Option<Trial>, Error> {
-        let ending = self.simulate(id, &planned.open())?;
+        let ending = self.simulate(id, &planned.open(), &Default::default())?;
         ending.map(|it| Ok(crate::backend::simulation::unbroken(it)?.trial)).transpose()
     }
 }

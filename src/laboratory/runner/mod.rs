@@ -60,6 +60,7 @@ pub fn run(plan: &Plan, options: &Options, interrupt: &Interrupt) -> Result<Summ
     let done = resume.as_ref().map_or(Ok(0), |dir| record.resume(dir))?;
     listing::announce(context, done);
     record.check_laws()?;
+    record.start();
     let outcome = run_trials(&mut backends, &mut record);
     backends.iter_mut().for_each(|it| it.release(record.writer()));
     progress.clear();

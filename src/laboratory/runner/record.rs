@@ -9,6 +9,7 @@ use crate::common::shell::quoted;
 use crate::plan::Planned;
 use crate::plan::names::{id, store_name};
 use crate::plan::queue::Queue;
+use crate::settings::spec::Backend;
 use quorate_report::hosts::HostUse;
 use quorate_report::internal::{
     Design, TrialRecord, add_record, extend, read_findings, read_spec, reopen_record,
@@ -20,7 +21,7 @@ use quorate_strategies::internal::Breach;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 pub struct Record<'a> {
     context: Context<'a>,
@@ -32,7 +33,10 @@ pub struct Record<'a> {
     /// Created after the first trial, so that a run without one leaves no folder.
     writer: Option<RunWriter>,
     findings: Findings,
-    began: Instant,
+    /// The trials that tell how long later ones take, and how long they have taken.
+    ran: (Vec<Planned>, Duration),
+    /// When the last trial ended.
+    since: Instant,
 }
 
 fn failed(error: ReportError) -> Error {
@@ -42,8 +46,8 @@ fn failed(error: ReportError) -> Error {
 impl<'a> Record<'a> {
     pub fn new(context: Context<'a>, out: &'a Path, info: RunInfo) -> Record<'a> {
         let (queue, finished) = (Queue::new(context.plan), BTreeMap::new());
-        let (findings, began) = (Findings::default(), Instant::now());
-        Record { context, out, info, queue, finished, writer: None, findings, began }
+        let (findings, ran, since) = (Findings::default(), Default::default(), Instant::now());
+        Record { context, out, info, queue, finished, writer: None, findings, ran, since }
     }
 
     /// Rules out the strategies that break a law of safety.
@@ -83,6 +87,27 @@ impl<'a> Record<'a> {
         self.ahead().first()
     }
 
+    /// Starts the clock by which the estimate is corrected.
+    pub fn start(&mut self) {
+        self.next_trial();
+        self.since = Instant::now();
+        self.forecast();
+    }
+
+    fn forecast(&self) {
+        let (Context { plan, progress, .. }, (ran, taken)) = (self.context, &self.ran);
+        if self.ahead().is_empty() {
+            return;
+        } else if !plan.spec.searches_rate() {
+            return progress.ends_in(estimate::corrected(plan, (ran, *taken), self.ahead()));
+        }
+        // How many trials a search takes is not known before its end.
+        let all = plan.trials.len() as u32 * estimate::trials_per_search(plan);
+        let each = taken.checked_div(ran.len() as u32).unwrap_or(estimate::expected(plan) / all);
+        let left = all.saturating_sub(self.queue.place() as u32);
+        progress.ends_in(each * left.max(self.ahead().len() as u32));
+    }
+
     /// Draws what was measured, however the trials have ended.
     pub fn finish(self, outcome: Result<(), Error>) -> Result<Summary, Error> {
         if let Some(error) = self.findings.nothing_left() {
@@ -114,13 +139,7 @@ impl Work for Record<'_> {
     }
 
     fn begin(&self) {
-        let Context { plan, progress, .. } = self.context;
-        progress.step(&self.job(0).title);
-        // How many trials a search takes is not known before its end.
-        progress.ends_in(match plan.spec.searches_rate() {
-            true => estimate::expected(plan).saturating_sub(self.began.elapsed()),
-            false => estimate::of(plan, self.ahead()),
-        });
+        self.context.progress.step(&self.job(0).title);
     }
 
     fn keep(&mut self, trial: &TrialRecord, used: &[HostUse]) -> Result<(), Error> {
@@ -143,8 +162,16 @@ impl Work for Record<'_> {
         }
         add_record(writer, &trial).map_err(failed)?;
         hosts::write(writer.dir(), &trial.id, used).map_err(failed)?;
-        self.findings.note_kept(&trial.id, &self.queue.ahead()[0]);
+        let planned = self.queue.ahead()[0].clone();
+        self.findings.note_kept(&trial.id, &planned);
         self.queue.follow(&self.info, &trial);
+        let taken = std::mem::replace(&mut self.since, Instant::now()).elapsed();
+        // Other simulated trials are watched while they run.
+        if planned.backend != Backend::Simulation || self.context.plan.spec.searches_rate() {
+            self.ran.0.push(planned);
+            self.ran.1 += taken;
+            self.forecast();
+        }
         Ok(())
     }
 

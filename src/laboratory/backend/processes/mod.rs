@@ -10,17 +10,16 @@ mod nodes;
 mod orders;
 mod priming;
 mod servers;
-pub mod status;
 pub mod timeline;
 pub mod trial;
 mod utilisation;
 
 use self::generators::Clients;
-use self::status::Status;
 use self::trial::RealTrial;
 use super::cluster::{Cluster, breach_folder};
 use super::{Backend, Context, Job, Work};
 use crate::common::error::Error;
+use crate::common::status::Status;
 use crate::generator::preparation::Step;
 use crate::plan::Planned;
 use crate::plan::reuse::{can_follow, needs_reload};

@@ -6,13 +6,13 @@
 
 use super::Processes;
 use super::generators::Generators;
-use super::status::Status;
 use super::trial::RealTrial;
 use crate::backend::machine::resources::cpu_and_jit_s;
 use crate::backend::phases::Testbed;
 use crate::common::error::Error;
 use crate::common::progress::length;
 use crate::common::seeds::mix;
+use crate::common::status::Status;
 use crate::generator::preparation::Step;
 use crate::plan::carts::Carts;
 use crate::plan::reuse::{can_follow, needs_reload};

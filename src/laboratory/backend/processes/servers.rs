@@ -1,11 +1,11 @@
 //! Starts or finds the servers of a trial, and prepares their records.
 
 use super::generators::Clients;
-use super::status::Status;
 use super::{Processes, RunningCluster};
 use crate::backend::cluster::Cluster;
 use crate::backend::hosts::Host;
 use crate::common::error::Error;
+use crate::common::status::Status;
 use crate::generator::preparation::Step;
 use crate::plan::Planned;
 use crate::settings::extras::Stage;

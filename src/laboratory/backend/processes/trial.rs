@@ -2,7 +2,6 @@
 
 use super::gauges::GaugeSamples;
 use super::generators::{Generators, watched};
-use super::status::Status;
 use super::timeline::Timeline;
 use super::utilisation::{Meter, Utilisation};
 use crate::analysis::conclusion::Observations;
@@ -19,6 +18,7 @@ use crate::backend::phases::Testbed;
 use crate::common::error::{Error, unless_interrupted};
 use crate::common::interrupt::Interrupt;
 use crate::common::progress::Progress;
+use crate::common::status::Status;
 use crate::common::threads::at_once;
 use crate::generator::LoadResult;
 use crate::generator::last_reads::Touched;

@@ -129,6 +129,11 @@ impl Client {
         self.stopping.insert(node, self.last_tag);
     }
 
+    /// How many requests it has sent.
+    pub fn sent(&self) -> u64 {
+        self.last_tag
+    }
+
     pub fn is_draining(&self, node: NodeId) -> bool {
         self.stopping.contains_key(&node)
     }

@@ -1,6 +1,7 @@
 //! Advances a simulated cluster together with the client of its load.
 
 use super::client::Client;
+use super::cost::{Cost, Done, Moment};
 use crate::analysis::detection::DetectionMonitor;
 use crate::common::error::Error;
 use crate::common::interrupt::Interrupt;
@@ -10,7 +11,7 @@ use quorate_strategies::NodeId;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Ctrl-C is checked every so many events.
+/// Ctrl-C is checked, and progress is told, every so many events.
 const INTERRUPT_CHECK_EVERY: u32 = 10_000;
 
 /// The user wants the run to end.
@@ -31,6 +32,9 @@ pub struct Harness<'a> {
     pub nodes: u16,
     /// Those of the load, on its clock.
     pub timers: Option<Arc<Timers>>,
+    /// When the last record was written.
+    pub loaded: Option<Moment>,
+    progress: (Cost, Done),
     interrupt: &'a Interrupt,
     /// The load's clock: nanoseconds since `origin_us`.
     clock_ns: Arc<AtomicU64>,
@@ -39,7 +43,12 @@ pub struct Harness<'a> {
 }
 
 impl<'a> Harness<'a> {
-    pub fn new(world: World, client: Client, interrupt: &'a Interrupt) -> Harness<'a> {
+    pub fn new(
+        world: World,
+        client: Client,
+        progress: (Cost, Done),
+        interrupt: &'a Interrupt,
+    ) -> Harness<'a> {
         let detection = DetectionMonitor::new(world.ids().count());
         let (clock_ns, timers) = Default::default();
         let nodes = world.config().members;
@@ -49,6 +58,8 @@ impl<'a> Harness<'a> {
             detection,
             nodes,
             timers,
+            loaded: None,
+            progress,
             interrupt,
             clock_ns,
             origin_us: 0,
@@ -96,12 +107,18 @@ impl<'a> Harness<'a> {
         timer_us.into_iter().chain(self.client.next_us()).min()
     }
 
+    pub fn moment(&self) -> Moment {
+        Moment { at_s: self.world.now_us() as f64 / 1e6, requests: self.client.sent() as f64 }
+    }
+
     fn check_interrupt(&mut self) -> Result<(), Interrupted> {
         self.events += 1;
         if self.events < INTERRUPT_CHECK_EVERY {
             return Ok(());
         }
         self.events = 0;
+        let (cost, done) = &self.progress;
+        done.set(cost.share(self.moment(), self.loaded));
         if self.interrupt.is_set() { Err(Interrupted) } else { Ok(()) }
     }
 

@@ -33,6 +33,7 @@
 //! * There are no processes, so there is no CPU time and no memory to report.
 
 mod client;
+mod cost;
 mod faults;
 mod gossip_spread;
 mod harness;
@@ -41,23 +42,25 @@ mod pacer;
 mod trial;
 
 pub(crate) use self::client::ONE_WAY_US;
+pub use self::cost::{Cost, Done, expected_s};
 pub use self::trial::{Bench, Ending};
 
 use crate::common::error::Error;
 use crate::plan::Planned;
-use crate::settings::spec::{LoadMode, Phases};
 use quorate_report::internal::TrialRecord;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc;
 
 /// Runs trials in parallel and hands each one over in their order, with its place among them.
-/// One that `is_out` when its turn comes is not run. False: the user ended the run.
+/// One that `is_out` when its turn comes is not run. `done` has an entry for each.
+/// False: the user ended the run.
 ///
 /// # Errors
 /// That of the first trial that fails, or of `keep`. Trials before it were handed over.
 pub fn run(
     bench: &Bench,
     trials: &[(String, &Planned)],
+    done: &[Done],
     is_out: &(dyn Fn(usize) -> bool + Sync),
     mut keep: impl FnMut(usize, Ending) -> Result<(), Error>,
 ) -> Result<bool, Error> {
@@ -69,8 +72,12 @@ pub fn run(
             && !stop.load(Ordering::Relaxed)
             && !bench.interrupt.is_set()
         {
-            let ending =
-                if is_out(place) { Ok(Some(Err(Vec::new()))) } else { bench.simulate(id, planned) };
+            let ending = if is_out(place) {
+                Ok(Some(Err(Vec::new())))
+            } else {
+                bench.simulate(id, planned, &done[place])
+            };
+            done[place].set(1.0);
             // Nobody listens any more once a trial has failed.
             let _ = results.send((place, ending));
         }
@@ -92,43 +99,6 @@ pub fn run(
 pub fn unbroken(ending: Ending) -> Result<TrialRecord, Error> {
     let text = |all: Vec<_>| Vec::from_iter(all.iter().map(ToString::to_string)).join("; ");
     ending.map_err(|breaches| Error::Simulation(text(breaches)))
-}
-
-/// Roughly what one core handles.
-const EVENTS_PER_S: f64 = 1e6;
-
-/// How long simulated trials should take on this machine, estimated from the events of their timers
-/// and requests.
-pub fn expected_s<'a>(phases: &Phases, trials: impl Iterator<Item = &'a Planned>) -> f64 {
-    let cores = std::thread::available_parallelism().map_or(1, |cores| cores.get());
-    let events = |planned: &Planned| {
-        let timing = &planned.cluster.timing;
-        let per_s = |interval_ms: u32| 1e3 / f64::from(interval_ms.max(1));
-        let nodes = f64::from(planned.cluster.nodes);
-        // A read or a write is some packets, commits and timers for each replica.
-        let further_keys = f64::from(planned.extras.load.keys_per_read.unwrap_or(1) - 1);
-        let requests = 1.0 + further_keys * planned.workload.proportions.read;
-        let per_operation = 6.0 * requests * planned.cluster.replication.n as f64;
-        let rate = match planned.load.mode {
-            LoadMode::Open => planned.load.rate.unwrap_or_default(),
-            // What answers within a millisecond allow.
-            LoadMode::Closed => 1e3 * f64::from(planned.load.outstanding.unwrap_or_default()),
-            LoadMode::Idle => 0.0,
-        };
-        let timers = per_s(timing.judged_every_ms()) + 4.0 * per_s(timing.gossip_interval_ms);
-        let peers = nodes.min(timing.heartbeat_peers as f64);
-        let heartbeats = peers * per_s(timing.heartbeat_interval_ms);
-        // Each time, a node asks the watchers of all that it does not watch.
-        let judgements = 0.13 * (nodes - peers) * per_s(timing.judged_every_ms());
-        let Phases { settle_s, warm_up_s, measure_s } = planned.limited(*phases);
-        let counted_s = planned.operations().map_or(measure_s, |count| count as f64 / rate);
-        let virtual_s = settle_s + warm_up_s + measure_s.min(counted_s);
-        (nodes * (timers + heartbeats + judgements) + rate * per_operation) * virtual_s
-    };
-    let each: Vec<f64> = trials.map(events).collect();
-    // A trial has one core.
-    let shared = each.iter().sum::<f64>() / cores as f64;
-    each.into_iter().fold(shared, f64::max) / EVENTS_PER_S
 }
 
 /// Hands over what has ended in the order of its place, until something is missing. Answers how

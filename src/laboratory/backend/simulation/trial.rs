@@ -1,6 +1,7 @@
 //! The simulated backend: starts the nodes, loads the records, and advances virtual time.
 
 use super::client::{Client, ONE_WAY_US};
+use super::cost::{Cost, Done, start_us};
 use super::faults::SimulatedNodes;
 use super::gossip_spread::GossipSpread;
 use super::harness::{Harness, Interrupted};
@@ -66,11 +67,16 @@ impl Bench<'_> {
     /// # Errors
     /// Settings that nodes refuse, nodes that do not find each other, records that cannot be
     /// written.
-    pub(crate) fn simulate(&self, id: &str, planned: &Planned) -> Result<Option<Ending>, Error> {
+    pub(crate) fn simulate(
+        &self,
+        id: &str,
+        planned: &Planned,
+        done: &Done,
+    ) -> Result<Option<Ending>, Error> {
         let (phases, interrupt) = (planned.phases(self.phases), self.interrupt.clone());
         let is_built_in = planned.outside_strategies().is_empty();
-        let (id, planned) = (id.to_string(), planned.clone());
-        let run = move || Bench { phases, interrupt: &interrupt }.complete(&id, &planned);
+        let (id, planned, done) = (id.to_string(), planned.clone(), done.clone());
+        let run = move || Bench { phases, interrupt: &interrupt }.complete(&id, &planned, done);
         if is_built_in {
             return unless_interrupted(Scope::new().enter(run).map(Ok));
         }
@@ -81,14 +87,15 @@ impl Bench<'_> {
         }
     }
 
-    fn complete(&self, id: &str, planned: &Planned) -> Result<TrialRecord, Error> {
-        let mut harness = self.harness(planned)?;
+    fn complete(&self, id: &str, planned: &Planned, done: Done) -> Result<TrialRecord, Error> {
+        let mut harness = self.harness(planned, done)?;
         // Records are loaded to all their owners, whatever the network loses later.
         let network = harness.world.config().network;
         harness.world.set_network(quorate_faults::Link { loss: 0.0, ..network });
         start(&mut harness, planned)?;
         let tokens = Tokens::new(planned.load.context);
         load(&mut harness, planned, tokens.clone())?;
+        harness.loaded = Some(harness.moment());
         harness.world.set_network(network);
         harness.world.set_cpu_us_per_message(planned.cluster.cpu_us_per_message.unwrap_or(0));
         quorate_simulator::internal::set_serial_reads(
@@ -101,7 +108,7 @@ impl Bench<'_> {
         phases::run(&mut backend, (id, planned), phases, faults)
     }
 
-    fn harness(&self, planned: &Planned) -> Result<Harness<'_>, Error> {
+    fn harness(&self, planned: &Planned, done: Done) -> Result<Harness<'_>, Error> {
         let mut disk = planned.disk;
         if !planned.syncs_always() {
             disk.commit = Delay::constant_us(0);
@@ -132,7 +139,7 @@ impl Bench<'_> {
         let timing = &planned.cluster.timing;
         let timeout_ms = timing.read_timeout_ms.max(timing.write_timeout_ms);
         let client = Client::new(timeout_ms, planned.cluster.replication.sloppy, local(planned));
-        Ok(Harness::new(world, client, self.interrupt))
+        Ok(Harness::new(world, client, (Cost::of(planned, self.phases), done), self.interrupt))
     }
 }
 
@@ -371,8 +378,7 @@ impl Watch {
 /// Starts the nodes one by one, spread over the longest of their intervals. Nodes whose timers fire
 /// together would be a special case.
 fn start(harness: &mut Harness, planned: &Planned) -> Result<(), Error> {
-    let timing = &planned.cluster.timing;
-    let spread_us = u64::from(timing.heartbeat_interval_ms.max(timing.gossip_interval_ms)) * 1_000;
+    let spread_us = start_us(planned);
     let seed = stream(planned.seed, Purpose::Scenario);
     let mut random = Xoshiro256PlusPlus::seed_from_u64(seed);
     let ids = harness.members();

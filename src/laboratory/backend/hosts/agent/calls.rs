@@ -116,6 +116,7 @@ calls! {
 
     simulate(id: String, plan: PackedPlan,  phases: Phases)
         -> Option<Result<PackedTrial, Vec<Breach>>>;
+    simulated_shares() -> BTreeMap<String, f64>;
     take_strategy_metrics() -> Readings;
     breaches(dir: PathBuf) -> Vec<Breach>;
     run_job(job: Value) -> Result<Value, String>;

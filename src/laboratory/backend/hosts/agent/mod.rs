@@ -31,7 +31,7 @@ pub mod wire;
 pub use self::serve::serve;
 
 use self::transfer::{PackedPlan, PackedTrial};
-use crate::backend::simulation::Bench;
+use crate::backend::simulation::{Bench, Done};
 use crate::common::build::Build;
 use crate::common::error::Error;
 use crate::common::interrupt::Interrupt;
@@ -40,6 +40,7 @@ use crate::settings::spec::Phases;
 use parking_lot::Mutex;
 use quorate_strategies::internal::Breach;
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// Runs one job of [`super::sweep`].
@@ -56,6 +57,8 @@ pub(crate) struct Agent {
     ports: Mutex<network::Reserved>,
     generator: Mutex<generator::Generator>,
     sample: Mutex<Option<sample::Sampling>>,
+    /// The trials that it is simulating, by their ids.
+    simulating: Mutex<BTreeMap<String, Done>>,
 }
 
 impl Agent {
@@ -73,8 +76,15 @@ impl Agent {
         phases: Phases,
     ) -> Result<Option<Result<PackedTrial, Vec<Breach>>>, Error> {
         let bench = Bench { phases, interrupt: &self.cancelled };
-        let trial = bench.simulate(&id, &plan.unpack()?)?;
-        Ok(trial.map(|it| it.map(PackedTrial::new)))
+        let (planned, done) = (plan.unpack()?, Done::default());
+        self.simulating.lock().insert(id.clone(), done.clone());
+        let trial = bench.simulate(&id, &planned, &done);
+        self.simulating.lock().remove(&id);
+        Ok(trial?.map(|it| it.map(PackedTrial::new)))
+    }
+
+    fn simulated_shares(&self) -> Result<BTreeMap<String, f64>, Error> {
+        Ok(self.simulating.lock().iter().map(|(id, done)| (id.clone(), done.get())).collect())
     }
 
     fn run_job(&self, job: Value) -> Result<Result<Value, String>, Error> {

@@ -1,9 +1,12 @@
 //! The backend of simulated trials: it runs neighbouring ones in parallel, here or on the hosts.
 
+mod watch;
+
+use self::watch::Watch;
 use super::hosts::agent::transfer::PackedPlan;
 use super::hosts::{Host, interpreters};
 use super::simulation::{Bench, Ending};
-use super::{Backend, Context, Work, simulation};
+use super::{Backend, Context, Work, estimate, simulation};
 use crate::common::error::Error;
 use crate::common::python;
 use crate::plan::Planned;
@@ -30,20 +33,21 @@ impl Backend for Simulated<'_> {
         }
         let are_out = Vec::from_iter(trials.iter().map(|it| AtomicBool::new(work.rules_out(it.1))));
         let is_out = |place: usize| are_out[place].load(Relaxed);
-        let has_all = self.simulate(&trials, &is_out, |place, ending| {
-            self.context.progress.at((place + 1) as f64 / count as f64, String::new);
-            match ending {
-                _ if is_out(place) => work.discard(&[]),
-                Ok(trial) => {
-                    self.context.show(&jobs[place].title, &trial);
-                    work.keep(&trial, &[])
-                }
-                Err(breaches) => {
-                    work.discard(&breaches)?;
-                    let each = are_out.iter().zip(&trials);
-                    each.for_each(|(is_out, it)| is_out.store(work.rules_out(it.1), Relaxed));
-                    Ok(())
-                }
+        let plan = self.context.plan;
+        let later =
+            (!plan.spec.searches_rate()).then(|| estimate::of(plan, &work.ahead()[count..]));
+        let watch = Watch::new(self.context, &trials, later);
+        let has_all = self.simulate(&trials, &watch, &is_out, |place, ending| match ending {
+            _ if is_out(place) => work.discard(&[]),
+            Ok(trial) => {
+                self.context.show(&jobs[place].title, &trial);
+                work.keep(&trial, &[])
+            }
+            Err(breaches) => {
+                work.discard(&breaches)?;
+                let each = are_out.iter().zip(&trials);
+                each.for_each(|(is_out, it)| is_out.store(work.rules_out(it.1), Relaxed));
+                Ok(())
             }
         })?;
         if has_all { Ok(()) } else { Err(Error::Interrupted) }
@@ -63,6 +67,7 @@ impl<'a> Simulated<'a> {
     fn simulate(
         &self,
         trials: &[(String, &Planned)],
+        watch: &Watch,
         is_out: &(dyn Fn(usize) -> bool + Sync),
         mut keep: impl FnMut(usize, Ending) -> Result<(), Error>,
     ) -> Result<bool, Error> {
@@ -75,19 +80,23 @@ impl<'a> Simulated<'a> {
         } else if !python::files().is_empty() && in_python.min(count) > 1 {
             (&interpreters::start(count, scratch, interrupt)?, |_| 1)
         } else {
-            return simulation::run(&Bench { phases, interrupt }, trials, is_out, keep);
+            let bench = Bench { phases, interrupt };
+            return watch
+                .during(&[], || simulation::run(&bench, trials, &watch.done, is_out, keep));
         };
         let simulate = |host: &Host, place: usize| {
             let (id, planned) = &trials[place];
-            if is_out(place) {
-                return Ok(Some(Err(Vec::new())));
-            }
-            let ending = host.simulate(id.clone(), PackedPlan::new(planned), phases)?;
+            let ending = match is_out(place) {
+                true => Some(Err(Vec::new())),
+                false => host.simulate(id.clone(), PackedPlan::new(planned), phases)?,
+            };
+            watch.done[place].set(1.0);
             Ok(ending.map(|it| it.map(|trial| trial.unpack())))
         };
         let keep =
             |place, it: Option<Ending>| it.map_or(Ok(false), |it| keep(place, it).map(|()| true));
         let warn = |it: &str| progress.say(it);
-        fleet.spread(trials.len(), room, (interrupt, &warn), simulate, keep)
+        let spread = || fleet.spread(trials.len(), room, (interrupt, &warn), simulate, keep);
+        watch.during(&fleet.hosts, spread)
     }
 }
