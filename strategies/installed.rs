@@ -9,6 +9,7 @@ use crate::repair::{self, Repairer};
 use crate::retry::{self, Retrier};
 use crate::selection::{self, Selector};
 use crate::{Entry, Family, Invalid, Metric, names};
+use std::any::Any;
 use std::sync::OnceLock;
 
 static INSTALLED: OnceLock<Registry> = OnceLock::new();
@@ -21,13 +22,16 @@ macro_rules! registry {
             $(pub(crate) $name: Vec<Entry<dyn $strategy>>,)*
             /// The family and the name of each strategy that is not built in.
             added: Vec<(&'static str, &'static str)>,
+            /// The built-in entries whose names are taken, under their marked names.
+            displaced: Vec<Box<dyn Any + Send + Sync>>,
             origin: Option<String>,
         }
 
         impl Registry {
             /// The built-in strategies.
             pub fn new() -> Self {
-                Registry { $($name: $name::ENTRIES.to_vec(),)* added: Vec::new(), origin: None }
+                let (added, displaced, origin) = Default::default();
+                Registry { $($name: $name::ENTRIES.to_vec(),)* added, displaced, origin }
             }
 
             $(
@@ -36,7 +40,10 @@ macro_rules! registry {
                 pub fn $name(mut self, entry: Entry<dyn $strategy>) -> Self {
                     let added = (stringify!($name), entry.name);
                     if !self.added.contains(&added) && names::yields::<crate::$family>(entry.name) {
-                        self.$name.retain(|it| it.name != entry.name);
+                        for it in self.$name.extract_if(.., |it| it.name == entry.name) {
+                            let name = names::marked(it.name).leak();
+                            self.displaced.push(Box::new(Entry { name, ..it }));
+                        }
                     }
                     self.added.push(added);
                     self.$name.push(entry);
@@ -114,6 +121,11 @@ pub fn is_fixed() -> bool {
 /// Whether another crate has registered this name.
 pub fn is_added(family: &str, name: &str) -> bool {
     current().is_some_and(|it| it.added.contains(&(family, name)))
+}
+
+/// The built-in entries whose names another crate has taken, under their marked names.
+pub(crate) fn displaced<F: Family>() -> impl Iterator<Item = &'static Entry<F::Strategy>> {
+    Registry::installed().displaced.iter().filter_map(|it| it.downcast_ref())
 }
 
 /// What [`Registry::from_crate`] was told.

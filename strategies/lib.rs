@@ -72,7 +72,7 @@ pub mod internal {
     };
     pub use crate::installed::{is_added, is_fixed, origin};
     pub use crate::metric::{PYTHON_TIME, Tally};
-    pub use crate::names::{unmarked, written_name};
+    pub use crate::names::{marked, unmarked, written_name};
     pub use crate::partitioning::transition::oversize;
     pub use crate::registry::{SNAKE_CASE, guarded, invalid, is_snake_case};
     pub use crate::scope::{Scope, on_breach};

@@ -3,7 +3,8 @@
 //! Other crates could register every name that 0.3.0 did not have. So their entry takes the place
 //! of any *newer* built-in one. Where a name says what stored data means, a newer built-in is
 //! written as `quorate.NAME`, which no entry can be called. Thus neither of the two ever opens a
-//! folder, joins a cluster or routes a request of the other.
+//! folder, joins a cluster or routes a request of the other. A built-in one that has lost its place
+//! is still there under that name.
 
 use crate::{Family, installed};
 
@@ -29,7 +30,12 @@ pub(crate) fn yields<F: Family>(name: &str) -> bool {
 /// The name of one of this program's strategies in data folders and between nodes.
 pub fn written_name<F: Family>(name: &str) -> String {
     let is_marked = yields::<F>(name) && !installed::is_added(F::NAME, name);
-    format!("{}{name}", if is_marked { MARK } else { "" })
+    if is_marked { marked(plain(name)) } else { name.to_string() }
+}
+
+/// The name that no other crate can take from a built-in strategy.
+pub fn marked(name: &str) -> String {
+    format!("{MARK}{name}")
 }
 
 /// The name without its mark.
@@ -51,6 +57,7 @@ pub(crate) fn why_lacking<F: Family>(written: &str) -> Option<String> {
     let own = F::entries().iter().find(|it| it.name == name).map(|it| written_name::<F>(it.name));
     let which = match own {
         _ if !crate::registry::is_snake_case(name) => return None,
+        _ if installed::displaced::<F>().any(|it| it.name == written) => return None,
         Some(own) if own == written => return None,
         Some(_) if name == written => " of another crate, and this program has the built-in one",
         Some(_) => " that is built in, and this program has another crate's in its place",

@@ -9,6 +9,7 @@
 //! the settings come from the schema of this struct.
 
 use crate::guard::{self, Method, Suspect};
+use crate::installed::displaced;
 use quorate_schema::{OutOfRange, check_value, fields, unknown};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, MapAccess, Visitor};
@@ -223,7 +224,7 @@ fn find<F: Family>(name: &str) -> Result<&'static Entry<F::Strategy>, Invalid> {
     let is_meant = |own: &str| own == name || crate::names::written_name::<F>(own) == name;
     let plain = crate::names::plain(name);
     let found = F::entries().iter().find(|entry| entry.name == plain && is_meant(entry.name));
-    found.ok_or_else(|| {
+    found.or_else(|| displaced::<F>().find(|entry| entry.name == name)).ok_or_else(|| {
         let is_open = crate::any::FAMILIES.contains(&F::NAME);
         let hint = if is_open { "; any other needs a binary that was built with it" } else { "" };
         Invalid(unknown(F::KIND, name, &names::<F>()) + hint)
@@ -395,8 +396,9 @@ impl<F: Family> JsonSchema for Choice<F> {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        let bare = F::entries().iter().map(|it| json!({"const": it.name, "description": it.about}));
-        let with_settings = F::entries().iter().map(|entry| {
+        let all = || F::entries().iter().chain(displaced::<F>());
+        let bare = all().map(|it| json!({"const": it.name, "description": it.about}));
+        let with_settings = all().map(|entry| {
             let mut settings = (entry.schema)().clone();
             settings.insert("type".to_string(), json!(["object", "null"]));
             json!({

@@ -40,6 +40,7 @@ const TESTS: &[(&str, fn())] = tests![
     results::own_metrics_decide_a_verdict_on_both_backends,
     results::a_changed_program_is_noticed,
     seeds::registered_strategies_are_drawn,
+    seeds::built_in_strategies_are_drawn_although_their_names_are_taken,
     seeds::a_resolver_is_judged_by_its_trait,
     seeds::a_breach_names_its_seed,
     seeds::the_page_of_a_violation_opens_at_its_witness,

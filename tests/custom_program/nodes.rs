@@ -143,9 +143,14 @@ pub fn a_name_that_became_built_in_keeps_its_meaning_and_its_folders() {
     Node::write_file(&program, &ports, "{partitioning: maglev}");
     let mut node = Node { child: standard.stderr(Stdio::null()).spawn().unwrap(), ports };
     node.await_page("/health/ready", "200 OK");
-    drop(node);
+    node.child.kill().and_then(|()| node.child.wait()).unwrap();
     let [_, error] = program.run(&["serve", "--config", "node.yaml"], 2);
-    assert_says(&error, &["the data needs the partitioning strategy `maglev` that is built in"]);
+    assert_says(&error, &[r#"was {"quorate.maglev":"#, r#"and is {"maglev":"#]);
+    let file = std::fs::read_to_string(program.path("node.yaml")).unwrap();
+    program.write("node.yaml", &file.replace("maglev", "quorate.maglev"));
+    let mut command = program.command(&["serve", "--config", "node.yaml"]);
+    node.child = command.stderr(Stdio::null()).spawn().unwrap();
+    node.await_page("/health/ready", "200 OK");
 }
 
 pub fn a_folder_refuses_an_edited_partitioner() {

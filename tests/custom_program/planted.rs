@@ -39,6 +39,7 @@ pub fn add_to(registry: quorate::Registry) -> quorate::Registry {
         .compaction(entry!("planted", Picks))
         .selection(entry!("planted", |mistake| Selects(mistake, 0)))
         .detection(entry!("planted", |mistake| Detects(mistake, None, 0)))
+        .detection(entry!("swim", |mistake| Detects(mistake, None, 0)))
         .retry(entry!("planted", Retries))
         .conflict(entry!("planted", Greatest))
         .conflict(entry!("planted_merge", greatest_value))

@@ -1,6 +1,7 @@
 //! The random search with strategies of another crate.
 
 use crate::program::{Program, assert_says};
+use quorate::sim::explore::{ScenarioOptions, generate};
 use serde_json::Value;
 
 pub fn registered_strategies_are_drawn() {
@@ -9,6 +10,16 @@ pub fn registered_strategies_are_drawn() {
         assert_says(&text, &[&format!("drawn {name} in ")]);
     }
     assert!(!text.contains(" in 0 seeds"), "{text}");
+}
+
+/// The program has a `maglev` and a `swim` of its own, with other settings.
+pub fn built_in_strategies_are_drawn_although_their_names_are_taken() {
+    crate::planted::add_to(crate::example::registry()).install().unwrap();
+    for (family, name) in [("partitioning", "quorate.maglev"), ("detection", "quorate.swim")] {
+        let setup = |seed| generate(seed, &ScenarioOptions::default()).unwrap().setup;
+        let seed = (1..200).find(|seed| setup(*seed).get(family) == Some(name)).expect(name);
+        Program::new().run(&["sim", "--seed", &seed.to_string()], 0);
+    }
 }
 
 pub fn a_resolver_is_judged_by_its_trait() {

@@ -80,7 +80,7 @@ pub(super) fn generate_with(
     let random = Xoshiro256PlusPlus::seed_from_u64(stream(seed, Purpose::Scenario));
     let mut generator = Generator::new(random, shape);
     let mut setup = generator.cluster(seed, shape);
-    setup.forget_displaced();
+    setup.mark_displaced();
     strategies.iter().for_each(|it| setup.choose(it));
     let config = setup.config()?;
     generator.learn_values(&config);
@@ -105,7 +105,7 @@ pub(super) fn generate_with(
     generator.add_consent(&mut setup);
     generator.add_partitioner(&mut setup);
     generator.add_probes(&mut setup);
-    setup.forget_displaced();
+    setup.mark_displaced();
     strategies.iter().for_each(|it| setup.choose(it));
     generator.add_rebalances(&mut setup);
     Ok(Plan { setup, body: generator.body })

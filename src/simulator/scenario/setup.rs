@@ -8,7 +8,7 @@ use quorate_api::Level;
 use quorate_config::{LsmConfig, SyncPolicy};
 use quorate_config::{ReadFanout, Strategies};
 use quorate_faults::Delay;
-use quorate_strategies::internal::{AnyChoice, is_added};
+use quorate_strategies::internal::{AnyChoice, is_added, marked};
 use quorate_strategies::{Choice, Family};
 use serde_json::{Map, Value};
 use std::fmt;
@@ -96,22 +96,25 @@ impl Setup {
 
     /// Puts a strategy with its settings in the place of any other of its family.
     pub(crate) fn choose(&mut self, choice: &AnyChoice) {
-        let family = choice.family();
+        self.choose_named(choice.family(), choice.name(), choice.own_settings());
+    }
+
+    /// The same without a look at the registry. [`Self::config`] checks the name and the settings.
+    pub(crate) fn choose_named(&mut self, family: &str, name: &str, settings: Map<String, Value>) {
         self.0.retain(|(name, _)| name.split('.').next() != Some(family));
-        self.0.push((family.to_string(), choice.name().to_string()));
+        self.0.push((family.to_string(), name.to_string()));
         let pair = |(name, value): (String, Value)| {
             let word = value.as_str().filter(|it| serde_json::from_str::<Value>(it).is_err());
             (format!("{family}.{name}"), word.map_or_else(|| value.to_string(), String::from))
         };
-        self.0.extend(choice.own_settings().into_iter().map(pair));
+        self.0.extend(settings.into_iter().map(pair));
     }
 
-    /// Removes the built-in strategies whose names another crate has taken, with their settings.
-    pub(crate) fn forget_displaced(&mut self) {
-        let taken = self.0.iter().filter(|(family, name)| is_added(family, name));
+    /// Makes each name mean the built-in strategy, also where another crate has taken it.
+    pub(crate) fn mark_displaced(&mut self) {
+        let taken = self.0.iter_mut().filter(|(family, name)| is_added(family, name));
         // A resolver is named here only if the options do, and none is newer than 0.3.0.
-        let families = Vec::from_iter(taken.map(|it| it.0.clone()).filter(|it| it != "conflict"));
-        self.0.retain(|(name, _)| !families.iter().any(|it| name.split('.').next() == Some(it)));
+        taken.filter(|it| it.0 != "conflict").for_each(|(_, name)| *name = marked(name));
     }
 
     /// The configuration of the cluster. By default, heartbeats and gossip are sent every 100 ms,

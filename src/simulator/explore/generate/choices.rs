@@ -3,8 +3,7 @@
 use super::Generator;
 use crate::scenario::{Setup, Statement};
 use quorate_api::Operation;
-use quorate_strategies::internal::AnyChoice;
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// Between the keys, at them, and far from them, so that all lie in one range or each in its own.
 const SPLITS: [&str; 5] = [
@@ -44,8 +43,8 @@ impl Generator {
 
     /// Sometimes puts a strategy with messages or timers of its own in the place of the drawn one.
     pub fn add_probes(&mut self, setup: &mut Setup) {
-        let mut choose = |family: &str, value| {
-            setup.choose(&AnyChoice::read(family, value).expect("the settings are valid"));
+        let mut choose = |family: &str, name: &str, settings: Value| {
+            setup.choose_named(family, name, settings.as_object().cloned().unwrap_or_default());
         };
         if self.chance(20) {
             let settings = json!({
@@ -57,17 +56,17 @@ impl Generator {
                 "lifeguard": self.chance(50),
                 "silence_ms": self.pick(&[1_000, 30_000]),
             });
-            choose("detection", json!({"swim": settings}));
+            choose("detection", "swim", settings);
         } else if self.chance(12) {
             let (margin_ms, window) = (self.pick(&[300, 900]), self.pick(&[1, 32]));
             let settings = json!({"interval_ms": 100, "margin_ms": margin_ms, "window": window});
-            choose("detection", json!({"nfd_e": settings}));
+            choose("detection", "nfd_e", settings);
         }
         if self.chance(12) {
             let percentile = self.pick(&[1, 50, 95]);
-            choose("selection", json!({"hedged": {"percentile": percentile, "window": 10}}));
+            choose("selection", "hedged", json!({"percentile": percentile, "window": 10}));
         } else if self.chance(12) {
-            choose("selection", json!({"two_choices": {"probes": self.pick(&[0, 1, 3])}}));
+            choose("selection", "two_choices", json!({"probes": self.pick(&[0, 1, 3])}));
         }
     }
 }
