@@ -213,3 +213,74 @@ order: listed",
     let said = folder.says(&format!("compare results/e {guard}"), 3);
     assert!(said.contains("too few events"), "{said}");
 }
+
+/// The second and the third nearest of five sites are 70 and 72 ms away.
+#[test]
+fn a_quorum_takes_one_round_trip_at_any_distance() {
+    let all = trials(
+        "cluster:
+  nodes: 5
+  locations: [a, b, c, d, e]
+  links: {a-b: 70ms, a-c: 72ms, a-d: 115ms, a-e: 235ms, b-c: 130ms, b-d: 180ms, b-e: 185ms,
+    c-d: 180ms, c-e: 160ms, d-e: 340ms}
+  replication: {n: 5}
+workload: {base: a, request_distribution: uniform, field_count: 1, field_length: 10}
+load: {rate: 20, data_center: a}
+phases: {settle_s: 0, warm_up_s: 1, measure_s: 3}
+matrix: {strategies.conflict: [lww, vector_clock], workload.base: [a, e]}",
+        "--set records=300",
+    );
+    assert_eq!(all.len(), 4);
+    for row in &all {
+        let name = if row["workload.base"] == "a" { "read.p95" } else { "scan.p95" };
+        assert_within(row, name, 72.0..=74.0);
+    }
+}
+
+#[test]
+fn selectors_learn_of_a_busy_cpu() {
+    let yaml = "cluster: {nodes: 4, replication: {r: 1}, strategies: {selection: c3}}
+workload: {base: c, request_distribution: uniform, field_count: 1, field_length: 10}
+load: {rate: 1000, arrival: poisson, route: non_replica}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 0.5}";
+    for (cpu_us, queue) in [(1, 0.0..=0.01), (500, 0.1..=10.0)] {
+        let all =
+            trials(yaml, &format!("--set records=50 --set cluster.cpu_us_per_message={cpu_us}"));
+        assert_within(&all[0], "strategy_c3_queue", queue);
+    }
+}
+
+/// Each disk is busy for two thirds of the time, so a read waits there for about 1 ms.
+#[test]
+fn the_service_time_leaves_out_the_queue() {
+    let all = trials(
+        "cluster: {replication: {r: all}, strategies: {selection: c3}}
+disk: {read: constant(1ms)}
+serial_reads: true
+workload: {base: c, request_distribution: uniform, field_count: 1, field_length: 10}
+load: {rate: 700, arrival: poisson}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 0.5}",
+        "--set records=50",
+    );
+    assert_within(&all[0], "strategy_c3_queue", 0.3..=10.0);
+    assert_within(&all[0], "strategy_c3_service_ms", 1.0..=1.0);
+}
+
+#[test]
+fn a_move_streams_each_replica_once() {
+    let all = trials(
+        "cluster: {nodes: 6}
+workload: {base: c, field_count: 1, field_length: 1000}
+load: {rate: 10}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 6}
+matrix:
+  timing.write_timeout_ms: [500, 2000]
+  faults: [joins: [join: {at_s: 0.2}], leaves: [leave: {node: 3, at_s: 0.2}]]",
+        "--set records=300",
+    );
+    assert_eq!(all.len(), 4);
+    for row in &all {
+        let moved_mib = value(row, "moved_share").unwrap() * 900.0 * 1_000.0 / 1_048_576.0;
+        assert_within(row, "streamed_mib", 0.8 * moved_mib..=1.3 * moved_mib);
+    }
+}

@@ -276,9 +276,9 @@ impl Body for Hashes {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Load {
-    /// The reads that wait for its disk.
+    /// The reads that wait for its disk, and all that waits for its CPU.
     pub queue: u32,
-    /// How long the latest one has waited.
+    /// How long the latest read took. Up to 0.4.0, that includes its wait for the disk.
     pub service_us: u64,
 }
 

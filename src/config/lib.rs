@@ -289,8 +289,8 @@ pub struct Timing {
     pub write_timeout_ms: u32,
     /// Delay before a read contacts the remaining replicas, a write asks another replica to issue
     /// its version, or a Paxos round is retried. Writes and Paxos wait at least twice their recent
-    /// latency. A late replica is contacted last for 5 s. Keep this above the p99.9 round-trip
-    /// time.
+    /// latency. Over long links, a request waits for the measured round trip, and as long again up
+    /// to this delay. A late replica is contacted last for 5 s.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub hedge_ms: u32,
     /// Time between heartbeats to a peer. Adjust the timeouts in `strategies.detection` to match.

@@ -132,6 +132,8 @@ pub(super) struct Bootstrap {
     pub recent: Recent,
     /// When reading begins.
     begins_us: u64,
+    /// While ranges move, no source answers before this time.
+    settled_us: u64,
     /// Numbers the questions, so that a late answer is not taken for the present one. It begins
     /// at the wall clock, and so differs from those of earlier incarnations and epochs.
     asked: u64,
@@ -182,6 +184,7 @@ impl Bootstrap {
         sources.sort_by_key(|it| !routing.locations.are_together(it.id, own));
         let range = |owners| Range::new(owners, routing, settings, &terms.kept);
         let reads_all = settings.replication.sloppy;
+        let settle_us = u64::from(settings.timing.write_timeout_ms) * 1_000;
         let (is_new, begins_us, asked, has_failed) = (false, 0, now.wall_us, false);
         Bootstrap {
             own,
@@ -196,6 +199,7 @@ impl Bootstrap {
             sources,
             recent: Recent::default(),
             begins_us,
+            settled_us: settings.next.as_ref().map_or(0, |_| now.mono_us + settle_us),
             asked,
             has_failed,
             next_us: 0,
@@ -268,6 +272,15 @@ impl Bootstrap {
                 || lost.is_forced && (is_silent || is_still_down);
             let is_back = membership.health(source.id).is_alive();
             source.was_lost = lost.nodes.contains(&source.id) && !is_back;
+        }
+    }
+
+    /// If live sources counted as silent because the epoch has not settled, they would not follow
+    /// each other, and each would send its first page in full.
+    fn excuse_sources(&mut self, now: Now, membership: &Membership) {
+        if now.mono_us < self.settled_us {
+            let live = self.sources.iter_mut().filter(|it| membership.health(it.id).is_alive());
+            live.for_each(Source::excuse);
         }
     }
 

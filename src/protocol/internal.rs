@@ -180,6 +180,18 @@ pub fn set_idle(node: &mut Node, is_idle: bool) {
     node.set_idle(is_idle);
 }
 
+/// Tells a node how many requests and messages wait for its CPU. It reports them to selectors.
+#[inline]
+pub fn set_backlog(node: &mut Node, waiting: usize) {
+    node.selecting().backlog = waiting;
+}
+
+/// Precedes [`Input::Loaded`] with the time that the read took, without its wait in any queue.
+#[inline]
+pub fn set_service_us(node: &mut Node, service_us: u64) {
+    node.selecting().service_us = service_us;
+}
+
 /// The percentage of a core for the scans of background jobs, while requests come.
 pub fn background_percent(node: &Node) -> u32 {
     node.background_share()

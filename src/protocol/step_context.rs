@@ -98,6 +98,19 @@ impl<'a> StepContext<'a> {
         self.agreement.is_some_and(|it| it.features.contains(feature))
     }
 
+    /// No hedge is due before this time for what was asked at this distance, since no answer can be
+    /// late until a round trip has passed. 0: it is too far away to answer by the deadline.
+    pub fn late_at_us(&self, asked_us: u64, round_trip_us: u64, deadline_us: u64) -> u64 {
+        let back_us = asked_us.saturating_add(round_trip_us);
+        let slack_us = round_trip_us.min(self.hedge_us());
+        deadline_us.checked_sub(back_us).map_or(0, |left_us| back_us + slack_us.min(left_us / 2))
+    }
+
+    #[inline]
+    pub fn hedge_us(&self) -> u64 {
+        u64::from(self.settings.timing.hedge_ms) * 1_000
+    }
+
     /// A client's read has asked its first replicas. Carries out what the selector plans for it.
     #[inline]
     pub fn plan_read(&mut self, id: RequestId, owners: &Owners) {

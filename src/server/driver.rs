@@ -216,8 +216,9 @@ impl Driver {
             Inbound::Scanned { ticket, result } => {
                 self.step(Input::Scanned { ticket, result });
             }
-            Inbound::Loaded { ticket, result } => {
+            Inbound::Loaded { ticket, result, took_us } => {
                 self.storage.took(&result);
+                internal::set_service_us(&mut self.node, took_us);
                 self.step(Input::Loaded { ticket, result });
             }
             Inbound::Call { request, begun_us, reply } => {
@@ -459,6 +460,8 @@ impl Driver {
                     return self.storage.load(ticket, key, expires_us);
                 };
                 self.state.loaded_bytes += result.iter().flatten().map(Bytes::len).sum::<usize>();
+                // To time a read from memory would take about as long as the read.
+                internal::set_service_us(&mut self.node, 0);
                 self.step(Input::Loaded { ticket, result });
                 // Otherwise all that a round reads would be in memory at once.
                 if let Some(answer) = self.state.output.effects.pop_if(|it| it.answers_read()) {

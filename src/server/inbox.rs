@@ -67,6 +67,8 @@ pub enum Inbound {
     Loaded {
         ticket: Ticket,
         result: Result<Option<Bytes>, String>,
+        /// Without its wait for a reader.
+        took_us: u64,
     },
     Scanned {
         ticket: Ticket,
@@ -242,7 +244,8 @@ mod tests {
     fn a_backlog_of_reads_neither_refuses_a_call_nor_delays_it() {
         let (_poll, sender, mut inbox) = channel().unwrap();
         let readers = sender.for_readers();
-        while readers.try_send(Inbound::Loaded { ticket: 1, result: Ok(None) }).unwrap() {}
+        let loaded = || Inbound::Loaded { ticket: 1, result: Ok(None), took_us: 0 };
+        while readers.try_send(loaded()).unwrap() {}
         assert!(!inbox.sleep() && sender.try_send(Inbound::End).unwrap());
         assert!((0..2).any(|_| matches!(inbox.try_recv(), Ok(Inbound::End))));
     }

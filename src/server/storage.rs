@@ -451,12 +451,13 @@ impl Storage {
                 Read::Record { key, .. } => {
                     let begun_us = self.clocks.true_us();
                     let result = watchdog.watch(&self.clocks, || self.engine.get(&key));
-                    self.durations.record(Access::Read, begun_us, self.clocks.true_us());
+                    let ended_us = self.clocks.true_us();
+                    self.durations.record(Access::Read, begun_us, ended_us);
                     let result = result.map_err(|error| self.report(error));
                     if let Some(bytes) = large_bytes(&result) {
                         self.loads.state.lock().work.found_large(key, bytes);
                     }
-                    Inbound::Loaded { ticket, result }
+                    Inbound::Loaded { ticket, result, took_us: ended_us.saturating_sub(begun_us) }
                 }
                 Read::Range(range) => {
                     let result = range.read(self.engine()).map_err(|error| self.report(error));

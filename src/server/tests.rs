@@ -170,7 +170,7 @@ fn what_only_the_disk_knows_comes_through_the_inbox() {
     assert!(matches!(skipped, Some(Inbound::Input(Input::Skipped { ticket: 6 }))));
     storage.load(7, key, u64::MAX);
     let loaded = std::iter::repeat_with(|| receiver.try_recv()).find_map(Result::ok);
-    let Some(Inbound::Loaded { ticket, result }) = loaded else { panic!() };
+    let Some(Inbound::Loaded { ticket, result, .. }) = loaded else { panic!() };
     assert_eq!((ticket, result), (7, Ok(Some(value))));
     storage.stop();
 }

@@ -16,7 +16,7 @@ pub struct SimStats {
     pub request_messages: u64,
     pub heartbeats: u64,
     pub gossip_messages: u64,
-    /// What failure detectors send beside heartbeats.
+    /// What failure detectors send beside heartbeats, also to nodes that are not running.
     pub detector_messages: u64,
     /// Summaries of anti-entropy. They count among the request messages, too.
     pub summaries: u64,
@@ -38,6 +38,11 @@ impl SimStats {
         self.counts_bytes = true;
     }
 
+    /// A node has a message for a peer. It is not [sent](Self::sent) while that is not running.
+    pub(super) fn made(&mut self, message: &Message) {
+        self.detector_messages += u64::from(is_of_detector(message));
+    }
+
     pub(super) fn sent(&mut self, packet: &Packet) {
         self.packets += 1;
         for message in &packet.messages {
@@ -45,16 +50,17 @@ impl SimStats {
             match message {
                 Message::Heartbeat { .. } => self.heartbeats += 1,
                 Message::Gossip { .. } | Message::GossipReply { .. } => self.gossip_messages += 1,
-                _ if extension::Kind::of(message) == Some(extension::Kind::Detector) => {
-                    self.detector_messages += 1;
-                }
-                _ => self.request_messages += 1,
+                _ => self.request_messages += u64::from(!is_of_detector(message)),
             }
         }
         if self.counts_bytes {
             self.bytes += packet.bytes();
         }
     }
+}
+
+fn is_of_detector(message: &Message) -> bool {
+    extension::Kind::of(message) == Some(extension::Kind::Detector)
 }
 
 impl Packet {

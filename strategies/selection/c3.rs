@@ -31,6 +31,8 @@ pub(super) const ENTRY: Entry<dyn Selector> = Entry {
 };
 
 const QUEUE: Metric = Metric::gauge("c3_queue", "The queue that a replica has reported");
+const SERVICE: Metric =
+    Metric::gauge("c3_service_ms", "The service time that a replica has reported").in_unit("ms");
 const FORGOTTEN: Metric =
     Metric::counter("c3_forgotten", "Averages of a replica that expired because it was not asked");
 
@@ -122,10 +124,11 @@ impl Selector for C3 {
         average(&mut it.service_us, alpha, feedback.service_us as f64);
         average(&mut it.queue, alpha, feedback.queue.into());
         QUEUE.record(feedback.queue.into());
+        SERVICE.record(feedback.service_us as f64 / 1e3);
     }
 
     fn metrics(&self) -> &'static [Metric] {
-        &[QUEUE, FORGOTTEN]
+        &[QUEUE, SERVICE, FORGOTTEN]
     }
 }
 

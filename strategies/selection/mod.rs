@@ -7,7 +7,7 @@
 //! ```
 //!
 //! The choice decides latency and load, never a guarantee: the node offers only replicas that
-//! count, and asks all others after `hedge_ms`. Writes go to all replicas, also under Paxos.
+//! count, and asks all others if those are late. Writes go to all replicas, also under Paxos.
 //!
 //! # Invariants (tested for every strategy in `quorate-laws`)
 //!
@@ -74,9 +74,10 @@ impl Occasion {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Feedback {
-    /// The reads that still waited for its disk.
+    /// The reads that still waited for its disk, and the requests and messages that waited for its
+    /// CPU.
     pub queue: u32,
-    /// How long its latest read waited there.
+    /// How long it worked on its latest read, without the time in those queues.
     pub service_us: u64,
 }
 

@@ -32,7 +32,7 @@ class Occasion(NamedTuple):
 
 
 class Feedback(NamedTuple):
-    """The reads that waited for a replica's disk, and how long its latest one waited there."""
+    """What waited for a replica's disk or CPU, and how long it worked on its latest read."""
 
     queue: int
     service_us: int

@@ -3,6 +3,7 @@
 use super::simulation;
 use crate::plan::reuse::needs_fresh;
 use crate::plan::{Plan, Planned};
+use crate::settings::centers::Links;
 use crate::settings::spec::{Backend, Phases};
 use crate::stores::cassandra;
 use quorate_report::internal::Search;
@@ -56,6 +57,7 @@ pub fn of(plan: &Plan, trials: &[Planned]) -> Duration {
         let counted_s = planned.operations().map(|count| count as f64 / per_s);
         let measure_s = counted_s.map_or(phases.measure_s, |it| it.min(phases.measure_s));
         seconds += phases.settle_s + phases.warm_up_s + measure_s + TRIAL_S;
+        seconds += Links::learning_s(&planned.cluster);
         seconds += if planned.other_build.is_some() { OTHER_BUILD_S } else { 0.0 };
         before = Some(planned);
     }

@@ -58,6 +58,13 @@ impl Links {
         self.one_way_us.is_empty()
     }
 
+    /// Records are loaded without the links. The nodes then need five heartbeats, of which they
+    /// count at most two a second, to measure their distances anew.
+    pub fn learning_s(cluster: &ClusterSpec) -> f64 {
+        let interval_s = f64::from(cluster.timing.heartbeat_interval_ms) / 1e3;
+        if cluster.links.is_empty() { 0.0 } else { 5.0 * interval_s.clamp(0.5, 2.0) }
+    }
+
     /// The one-way delay that is added between two of the first members.
     pub fn between_us(&self, from: NodeId, to: NodeId) -> f64 {
         let ends = [from, to].map(|node| self.locations[node.0 as usize - 1].clone());

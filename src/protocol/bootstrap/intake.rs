@@ -373,6 +373,7 @@ impl Intake {
         }
         let (epoch, may_read) = (settings.topology.epoch, self.shedding.is_none());
         bootstrap.tend(now, epoch, out);
+        bootstrap.excuse_sources(now, membership);
         // Until the epoch is confirmed, only system keys are taken.
         let may_load = self.can_ask_for_blocks && bootstrap.epoch_check.is_passed();
         let (pace, is_allowed) = match self.batches.sizes.filter(|it| may_load && it.loaders > 0) {

@@ -170,6 +170,14 @@ impl Source {
         self.pages.clear();
     }
 
+    /// It could not have answered so far.
+    pub fn excuse(&mut self) {
+        self.unanswered = 0;
+        if self.is_early {
+            self.patience_us = PATIENCE_US;
+        }
+    }
+
     pub fn is_silent(&self) -> bool {
         self.unanswered >= SILENT_AFTER
     }

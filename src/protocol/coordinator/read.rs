@@ -55,6 +55,7 @@ pub(super) struct Read {
     quorum: Quorum,
     /// When to ask further owners if some that were asked are still silent.
     hedge_at_us: u64,
+    last_asked_us: u64,
     pub deadline_us: u64,
     /// Owners that were asked for their record.
     asked: Set,
@@ -130,6 +131,7 @@ impl Read {
             owners,
             quorum,
             hedge_at_us: 0,
+            last_asked_us: 0,
             deadline_us: ctx.now.mono_us + timeout_us,
             asked: Set::default(),
             answered: Set::default(),
@@ -184,7 +186,7 @@ impl Read {
             }
         }
         self.moments.asked_us = ctx.now.mono_us;
-        self.hedge_at_us = ctx.now.mono_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
+        self.hedge_at_us = ctx.now.mono_us + ctx.hedge_us();
         if matches!(self.purpose, Purpose::Handoff { .. }) {
             // All are asked at once, and distant ones are worth waiting for.
             self.hedge_at_us = ctx.now.mono_us.midpoint(self.deadline_us);
@@ -222,6 +224,7 @@ impl Read {
 
     fn ask(&mut self, ctx: &mut StepContext, id: RequestId, position: usize) {
         self.asked.insert(position);
+        self.last_asked_us = ctx.now.mono_us;
         if self.is_of_client() {
             ctx.membership.selecting.asked(id, self.owners.at(position), ctx.now.mono_us);
         }
@@ -547,6 +550,9 @@ impl Read {
         }
         if self.is_waiting() && self.resume_at_us != u64::MAX {
             return Some(self.resume_at_us.min(self.deadline_us));
+        }
+        if self.is_waiting() && now_us >= self.hedge_at_us {
+            self.hedge_at_us = self.hedge_at_us.max(self.late_at_us(ctx));
         }
         if self.is_waiting() && now_us >= self.hedge_at_us && !self.turn_to_reserve(ctx) {
             self.hedge(ctx, id);

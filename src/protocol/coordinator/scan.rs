@@ -179,7 +179,7 @@ impl Scan {
             bytes: room.min(limit as usize * BYTES_PER_RECORD) as u32,
         };
         self.asked_us = ctx.now.mono_us;
-        self.wake_us = self.asked_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
+        self.wake_us = self.asked_us + ctx.hedge_us();
         let round = Round::new(ctx, request, &self.query, self.level, self.effort.width);
         match round.and_then(|mut round| round.ask(ctx, false).map(|()| round)) {
             Ok(round) => self.phase = Phase::Listing { round, has_hedged: false },
@@ -433,6 +433,11 @@ impl Scan {
             let (acks, needed) = self.progress();
             self.stop_waiting(ctx, Some(Failure::TimedOut { acks, needed, maybe_done: false }));
             return None;
+        }
+        if now_us >= self.wake_us
+            && let Phase::Listing { round, has_hedged: false } = &self.phase
+        {
+            self.wake_us = ctx.late_at_us(self.asked_us, round.quorum_us(ctx), self.deadline_us);
         }
         if now_us >= self.wake_us {
             self.wake_us = now_us + usual_us(ctx);

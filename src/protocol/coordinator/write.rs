@@ -204,7 +204,7 @@ impl Write {
         } else {
             self.issue(ctx, id);
         }
-        self.hedge_at_us = self.patient_until_us(ctx);
+        self.hedge_at_us = self.patient_until_us(ctx).max(self.late_at_us(ctx));
         self.hedge_at_us.min(self.ends_us).min(self.bypass_at_us())
     }
 
@@ -228,7 +228,8 @@ impl Write {
         let candidates = self.may_issue(ctx);
         let among = candidates.minus(self.silent).or(candidates);
         let once = matches!(self.change, Change::Increment(_) | Change::Set(_));
-        let issuer = ctx.membership.issuer(&self.owners, among, once, ctx.now.mono_us);
+        let issuer =
+            ctx.membership.issuer(&self.owners, among, once, (ctx.now.mono_us, ctx.hedge_us()));
         let Some(issuer) = issuer else { return };
         let Stamp { actor, time, .. } = ctx.stamp();
         let attempt = Attempt { actor, time };
@@ -269,6 +270,7 @@ impl Write {
             }
             self.issued_by = Some((from, self.current.name, self.epoch));
             self.send_to_owners(ctx, id, issued);
+            self.hedge_at_us = self.hedge_at_us.max(self.late_at_us(ctx));
         }
     }
 

@@ -1,6 +1,7 @@
 //! Which members are slow or far away, and whom to ask first.
 
 use super::{Membership, SLOW_US};
+use crate::quorum::Quorum;
 use crate::routing::{Owners, Set};
 use crate::{Health, Settings};
 use quorate_api::RequestId;
@@ -62,11 +63,18 @@ impl Membership {
     }
 
     /// The first choice for a write. One that can be sent only `once` must not be what finds out
-    /// whether a member is still slow.
-    pub fn issuer(&self, owners: &Owners, among: Set, once: bool, now_us: u64) -> Option<usize> {
+    /// whether a member is still slow. Distances count in multiples of `hedge_us`.
+    pub fn issuer(
+        &self,
+        owners: &Owners,
+        among: Set,
+        once: bool,
+        (now_us, hedge_us): (u64, u64),
+    ) -> Option<usize> {
         among.positions().min_by_key(|position| {
             let id = owners.at(*position);
-            (self.unproven.get(&id).filter(|_| once), self.rank(id, now_us))
+            let distance = self.round_trip_us(id).unwrap_or(0) / hedge_us;
+            (self.unproven.get(&id).filter(|_| once), self.rank(id, now_us), distance)
         })
     }
 
@@ -86,10 +94,24 @@ impl Membership {
         it
     }
 
+    /// None: it has not been measured.
+    pub fn round_trip_us(&self, id: NodeId) -> Option<u64> {
+        if id == self.id { Some(0) } else { self.members[self.index(id)?].distance.us() }
+    }
+
+    /// The round trip to the nearest of these owners that make a quorum. 0: they make none.
+    pub fn quorum_us(&self, owners: &Owners, among: Set, quorum: Quorum) -> u64 {
+        let distance = |at: usize| (self.round_trip_us(owners.at(at)).unwrap_or(0), at);
+        let mut all = SmallVec::<[_; 5]>::from_iter(among.positions().map(distance));
+        all.sort_unstable();
+        let mut nearest = Set::default();
+        let last = all.iter().find(|it| nearest.insert(it.1) && quorum.is_met(nearest));
+        last.map_or(0, |it| it.0)
+    }
+
     /// Whether a member is known to be at most so far away.
     pub fn is_within(&self, id: NodeId, round_trip_us: u64) -> bool {
-        let measured_us = || self.members[self.index(id)?].distance.us();
-        id == self.id || measured_us().is_some_and(|us| us <= round_trip_us)
+        self.round_trip_us(id).is_some_and(|us| us <= round_trip_us)
     }
 
     /// The owner that the selection strategy would ask next.

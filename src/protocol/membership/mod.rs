@@ -56,7 +56,7 @@ mod choice;
 mod gossip;
 mod liveness;
 mod monitoring;
-mod selecting;
+pub(crate) mod selecting;
 mod watchers;
 
 use super::routing::{Owners, Set};

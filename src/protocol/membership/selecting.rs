@@ -19,14 +19,14 @@ pub(crate) struct Selecting {
     /// For choices and for plans. A selector without plans gets the numbers that it always got.
     random: [SplitMix64; 2],
     timeout_us: u64,
-    /// That of the node, which ends every plan.
-    hedge_us: u64,
     /// When each replica was asked that still owes an answer.
     open: BTreeMap<(RequestId, NodeId), u64>,
     /// When each coordinator may get its next report.
     feedback_due_us: BTreeMap<NodeId, u64>,
-    /// How long this node's latest read has waited for its disk.
+    /// How long this node has worked on its latest read, as its shell tells.
     pub service_us: u64,
+    /// The requests and messages that its shell has yet to hand to it.
+    pub backlog: usize,
     /// When reads hedge by their plans. The ticks of the timer wheel are too long for that.
     hedges: BTreeSet<(u64, RequestId)>,
 }
@@ -40,10 +40,10 @@ impl Selecting {
             selector,
             random: [settings.seed, !settings.seed].map(SplitMix64::seed_from_u64),
             timeout_us: u64::from(settings.timing.read_timeout_ms) * 1_000,
-            hedge_us: u64::from(settings.timing.hedge_ms) * 1_000,
             open: BTreeMap::new(),
             feedback_due_us: BTreeMap::new(),
             service_us: 0,
+            backlog: 0,
             hedges: BTreeSet::new(),
         }
     }
@@ -61,7 +61,7 @@ impl Selecting {
     ) -> Vec<NodeId> {
         let occasion = Occasion::new(now_us, members, self.random[1].next_u64());
         let plan = self.selector.plan(occasion, replicas);
-        let hedge_us = plan.hedge_us.filter(|us| *us < self.hedge_us);
+        let hedge_us = plan.hedge_us.filter(|us| *us < self.timeout_us);
         self.hedges.extend(hedge_us.map(|us| (now_us + us, id)));
         plan.probes.iter().filter_map(|at| Some(replicas.get(*at)?.id)).collect()
     }

@@ -1,6 +1,7 @@
 //! The start and the step of [`crate::internal`].
 
 use crate::internal::{Data, Output, Signal, Start, Task};
+use crate::membership::selecting::Selecting;
 use crate::summary::journal::Sealing;
 use crate::{BadSettings, Input, Node, Now, Routing, Space};
 use quorate_storage::{Engine, Write};
@@ -64,6 +65,11 @@ impl Node {
 
     pub(crate) fn set_idle(&mut self, is_idle: bool) {
         self.jobs.is_idle = is_idle;
+    }
+
+    #[inline]
+    pub(crate) fn selecting(&mut self) -> &mut Selecting {
+        &mut self.membership.selecting
     }
 
     pub(crate) fn background_share(&self) -> u32 {

@@ -288,7 +288,7 @@ impl Replica {
             return refuse(ctx, from, id, Refused::Overloaded);
         }
         let (sent_us, expires_us) = (sender.latest_us, sender.own_us(deadline_us));
-        let asked = Asked { from, id, epoch, since_us: ctx.now.mono_us, expires_us, syncs };
+        let asked = Asked { from, id, epoch, expires_us, syncs };
         match job {
             Some(job) => {
                 let work = Work { sent_us, expires_us, syncs, ..Work::new(from, id, job) };

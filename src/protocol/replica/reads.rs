@@ -14,7 +14,6 @@ pub(super) struct Asked {
     pub from: NodeId,
     pub id: RequestId,
     pub epoch: u64,
-    pub since_us: u64,
     pub expires_us: u64,
     pub syncs: bool,
 }
@@ -45,7 +44,6 @@ impl Replica {
                 mark(ctx, &mut self.saves.open, storage::SYNCED, Some(change));
             }
             Ok(record) => {
-                ctx.membership.selecting.service_us = ctx.now.mono_us - asked.since_us;
                 if ctx.membership.selecting.reports_to(from, ctx.now.mono_us) {
                     self.report_load(ctx, from);
                 }
@@ -55,8 +53,8 @@ impl Replica {
     }
 
     pub fn report_load(&self, ctx: &mut StepContext, to: NodeId) {
-        let service_us = ctx.membership.selecting.service_us;
-        let load = extension::Load::new(self.loads.len() as u32, service_us);
+        let own = &ctx.membership.selecting;
+        let load = extension::Load::new((self.loads.len() + own.backlog) as u32, own.service_us);
         ctx.send(to, Extension::Load(load).into());
     }
 

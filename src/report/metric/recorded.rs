@@ -204,7 +204,7 @@ rows! {
         .timed();
     STREAMED_MIB: "streamed_mib", "MiB", Lower, Ratio,
         "keys and records that nodes received for new ranges or an empty disk, each time that they \
-         did; a join receives those of a small store, up to a few thousand, about three times"
+         did"
         .titled("data streamed");
     MOVED_SHARE: "moved_share", "share", Lower, Additive,
         "replicas that joins and leaves assign to another node, as a share of all replicas; \

@@ -18,7 +18,7 @@ use mio::{Events, Poll, Token};
 use quorate_api::internal::overload::ROUND_US;
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
-use quorate_protocol::internal::Signal;
+use quorate_protocol::internal::{self, Signal};
 use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_strategies::NodeId;
 use quorate_wire::frame::Frame;
@@ -97,7 +97,7 @@ impl Driver {
                 is_quiet.then(|| self.storage.commit(std::mem::take(&mut self.state.saves)));
             self.now = self.clocks.now();
             let (began_us, is_idle) = (self.now.mono_us, !self.serves());
-            quorate_protocol::internal::set_idle(&mut self.node, is_idle);
+            internal::set_idle(&mut self.node, is_idle);
             match saved {
                 Some(saved) => self.handle(saved),
                 None => self.state.pace.slept(began_us.saturating_sub(idle_since_us)),
@@ -128,7 +128,7 @@ impl Driver {
     fn take_inputs(&mut self, began_us: u64, buffer: &mut [u8]) {
         let (mut put_off, mut ready) = (0, std::mem::take(&mut self.state.spare_ready));
         std::mem::swap(&mut ready, &mut self.state.ready);
-        for (owner, is_closed) in ready.drain(..) {
+        for (behind, (owner, is_closed)) in (0..ready.len()).rev().zip(ready.drain(..)) {
             if matches!(owner, Owner::Client(_)) && self.now.mono_us > began_us + ROUND_US {
                 self.state.ready.insert(put_off, (owner, is_closed));
                 put_off += 1;
@@ -138,6 +138,8 @@ impl Driver {
                 // No event will tell of the end that follows the last bytes.
                 self.receive(owner, buffer);
             }
+            // What a socket holds is unknown until it is read, so each counts as one request.
+            internal::set_backlog(&mut self.node, behind + self.state.ready.len());
             // Loads of several sockets are prefetched together, but they must not pile up.
             if self.state.output.effects.len() > ROUND / 4 {
                 self.carry_out();

@@ -55,6 +55,10 @@ enum Job {
 }
 
 impl Cpu {
+    pub fn backlog(&self) -> usize {
+        self.requests.len() + self.packets.len()
+    }
+
     fn arrival<T>(&mut self, since_us: u64, what: T) -> Waiting<T> {
         self.arrivals += 1;
         Waiting { number: self.arrivals, since_us, what }

@@ -83,6 +83,8 @@ pub(super) enum ProcessEvent {
     Loaded {
         ticket: Ticket,
         key: Bytes,
+        /// Without its wait for the disk.
+        took_us: u64,
     },
     /// Records for another node were read from the disk.
     Scanned(Scan),

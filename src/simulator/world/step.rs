@@ -46,8 +46,8 @@ impl World {
                 let request = self.as_program(node, tag, request);
                 self.step(node, Input::Client { tag, request });
             }
-            ProcessEvent::Loaded { ticket, key } => {
-                let result = self.read(node, &key);
+            ProcessEvent::Loaded { ticket, key, took_us } => {
+                let result = self.read(node, &key, took_us);
                 self.step(node, Input::Loaded { ticket, result });
             }
             ProcessEvent::Scanned(scan) => {
@@ -143,6 +143,7 @@ impl World {
             let now = clock::read(&machine.clock, self.now_us);
             let Some(process) = machine.process.as_mut() else { return };
             let mut output = std::mem::take(&mut self.output);
+            internal::set_backlog(&mut process.node, process.cpu.backlog());
             internal::step(&mut process.node, now, signal, &mut output);
             self.carry_out(node, &mut output);
             self.output = output;
@@ -214,6 +215,7 @@ impl World {
     }
 
     fn add_to_packet(&mut self, from: NodeId, to: NodeId, message: Message) {
+        self.stats.made(&message);
         let message = self.maybe_damaged(message);
         let apart = self.network.tells_kinds_apart(from, to);
         let fits = |(receiver, messages): &&mut (NodeId, Vec<Message>)| {
@@ -301,14 +303,20 @@ impl World {
     }
 
     pub(super) fn read_takes_us(&mut self, node: NodeId) -> u64 {
+        self.begin_read(node).iter().sum()
+    }
+
+    /// How long a read waits for the disk, and how long that then works on it.
+    fn begin_read(&mut self, node: NodeId) -> [u64; 2] {
         let slow_us = self.machines[index(node)].slow_us(MessageKind::Read, &mut self.random);
         let own_us = slow_us + self.config.disk.read.sample(MessageKind::Read, &mut self.random);
         match &mut self.machines[index(node)].process {
             Some(process) if self.has_serial_reads => {
-                process.reads_until_us = process.reads_until_us.max(self.now_us) + own_us;
-                process.reads_until_us - self.now_us
+                let waits_us = process.reads_until_us.saturating_sub(self.now_us);
+                process.reads_until_us = self.now_us + waits_us + own_us;
+                [waits_us, own_us]
             }
-            _ => own_us,
+            _ => [0, own_us],
         }
     }
 
@@ -334,17 +342,22 @@ impl World {
     }
 
     fn load(&mut self, node: NodeId, ticket: Ticket, key: Bytes) {
-        let delay_us = self.read_takes_us(node);
+        let [waits_us, took_us] = self.begin_read(node);
+        let delay_us = waits_us + took_us;
         if delay_us == 0 {
-            let result = self.read(node, &key);
+            let result = self.read(node, &key, 0);
             self.inputs.push_back(Input::Loaded { ticket, result });
             return;
         }
-        self.schedule(self.now_us + delay_us, node, ProcessEvent::Loaded { ticket, key });
+        self.schedule(self.now_us + delay_us, node, ProcessEvent::Loaded { ticket, key, took_us });
     }
 
-    fn read(&mut self, node: NodeId, key: &[u8]) -> Result<Option<Bytes>, String> {
-        let machine = &self.machines[index(node)];
+    fn read(&mut self, node: NodeId, key: &[u8], took_us: u64) -> Result<Option<Bytes>, String> {
+        let machine = &mut self.machines[index(node)];
+        if let Some(process) = &mut machine.process {
+            let cpu_us = self.cpu_us_per_message.unwrap_or(0);
+            internal::set_service_us(&mut process.node, cpu_us + took_us);
+        }
         if machine.read_fails(&mut self.random) {
             return Err(IO_ERROR.to_string());
         }

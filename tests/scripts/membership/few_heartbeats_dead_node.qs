@@ -86,21 +86,21 @@ status n1
  15001.300 ms  n6 lives in epoch 2
  15001.300 ms  n7 lives in epoch 2
  15001.300 ms  n8 lives in epoch 2
- 17700.400 ms  n1 has read its data from the other owners
- 17700.400 ms  n2 has read its data from the other owners
- 17700.400 ms  n3 has read its data from the other owners
- 17700.400 ms  n4 has read its data from the other owners
- 17700.400 ms  n6 has read its data from the other owners
- 17700.400 ms  n7 has read its data from the other owners
- 17700.400 ms  n8 has read its data from the other owners
- 17700.400 ms  n5 has read its data from the other owners
- 17901.100 ms  n1 lives in epoch 3
- 17901.300 ms  n2 lives in epoch 3
- 17901.300 ms  n3 lives in epoch 3
- 17901.300 ms  n4 lives in epoch 3
- 17901.300 ms  n5 lives in epoch 3
- 17901.300 ms  n6 lives in epoch 3
- 17901.300 ms  n7 lives in epoch 3
- 17901.300 ms  n8 lives in epoch 3
+ 17501.200 ms  n8 has read its data from the other owners
+ 17502.000 ms  n1 has read its data from the other owners
+ 17502.000 ms  n3 has read its data from the other owners
+ 17502.000 ms  n7 has read its data from the other owners
+ 17502.000 ms  n4 has read its data from the other owners
+ 17502.000 ms  n6 has read its data from the other owners
+ 17502.000 ms  n5 has read its data from the other owners
+ 17502.400 ms  n2 has read its data from the other owners
+ 17701.100 ms  n1 lives in epoch 3
+ 17701.300 ms  n2 lives in epoch 3
+ 17701.300 ms  n3 lives in epoch 3
+ 17701.300 ms  n4 lives in epoch 3
+ 17701.300 ms  n5 lives in epoch 3
+ 17701.300 ms  n6 lives in epoch 3
+ 17701.300 ms  n7 lives in epoch 3
+ 17701.300 ms  n8 lives in epoch 3
 n1 runs, ready, epoch 3; sees n2 up, n3 up, n4 up, n5 up, n6 up, n7 up, n8 up
 n1 counts late answers 12

@@ -27,7 +27,7 @@ taste belongs to n5, n2, n4
     12.950 ms  n5 lives in epoch 2
     13.150 ms  n6 hears n1 n2 n3 n4 n5
     13.350 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6
-  2013.150 ms  n6 has read its data from the other owners
+  2014.750 ms  n6 has read its data from the other owners
   2301.100 ms  n1 lives in epoch 3
   2301.300 ms  n2 lives in epoch 3
   2301.300 ms  n3 lives in epoch 3
@@ -58,11 +58,11 @@ status n1
   4014.300 ms  n4 lives in epoch 4
   4014.300 ms  n5 lives in epoch 4
   4014.300 ms  n6 lives in epoch 4
-  6100.800 ms  n4 has read its data from the other owners
-  6101.000 ms  n6 has read its data from the other owners
-  6500.400 ms  n1 has read its data from the other owners
-  6500.400 ms  n3 has read its data from the other owners
-  6500.400 ms  n5 has read its data from the other owners
+  6501.400 ms  n6 has read its data from the other owners
+  6501.600 ms  n1 has read its data from the other owners
+  6501.600 ms  n4 has read its data from the other owners
+  6502.050 ms  n3 has read its data from the other owners
+  6502.050 ms  n5 has read its data from the other owners
   6701.100 ms  n1 lives in epoch 5
   6701.300 ms  n3 lives in epoch 5
   6701.300 ms  n4 lives in epoch 5

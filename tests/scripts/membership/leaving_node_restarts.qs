@@ -53,21 +53,21 @@ apple belongs to n2, n5, n3
  16500.550 ms  n5 lives in epoch 2
  16500.550 ms  n5 hears n1 n4
  16500.750 ms  n5 hears n2 n3
- 18800.400 ms  n1 has read its data from the other owners
- 18800.400 ms  n4 has read its data from the other owners
- 18800.550 ms  n2 has read its data from the other owners
- 18800.550 ms  n3 has read its data from the other owners
- 19001.100 ms  n1 lives in epoch 3
- 19001.300 ms  n2 lives in epoch 3
- 19001.300 ms  n3 lives in epoch 3
- 19001.300 ms  n4 lives in epoch 3
- 19100.550 ms  n5 lives in epoch 3
- 21100.150 ms  n5 suspects n1, score 2.10
- 21100.150 ms  n5 suspects n2, score 2.10
- 21100.150 ms  n5 suspects n3, score 2.10
- 21100.150 ms  n5 suspects n4, score 2.10
- 22100.150 ms  n5 marks n1 down
- 22100.150 ms  n5 marks n2 down
- 22100.150 ms  n5 marks n3 down
- 22100.150 ms  n5 marks n4 down
+ 19500.400 ms  n1 has read its data from the other owners
+ 19500.400 ms  n4 has read its data from the other owners
+ 19500.550 ms  n2 has read its data from the other owners
+ 19500.550 ms  n3 has read its data from the other owners
+ 19701.100 ms  n1 lives in epoch 3
+ 19701.300 ms  n2 lives in epoch 3
+ 19701.300 ms  n3 lives in epoch 3
+ 19701.300 ms  n4 lives in epoch 3
+ 19800.550 ms  n5 lives in epoch 3
+ 21800.150 ms  n5 suspects n1, score 2.10
+ 21800.150 ms  n5 suspects n2, score 2.10
+ 21800.150 ms  n5 suspects n3, score 2.10
+ 21800.150 ms  n5 suspects n4, score 2.10
+ 22800.150 ms  n5 marks n1 down
+ 22800.150 ms  n5 marks n2 down
+ 22800.150 ms  n5 marks n3 down
+ 22800.150 ms  n5 marks n4 down
  24500.550 ms  n1 get apple: red (all, 3 of 3) after 0.400 ms

@@ -19,9 +19,9 @@ get n2 color level=local_quorum
   8101.650 ms  n1 lives in epoch 4
   8101.850 ms  n2 lives in epoch 4
   8101.850 ms  n3 lives in epoch 4
- 10600.400 ms  n1 has read its data from the other owners
- 10600.400 ms  n2 has read its data from the other owners
- 10600.400 ms  n3 has read its data from the other owners
+ 10600.800 ms  n1 has read its data from the other owners
+ 10600.800 ms  n2 has read its data from the other owners
+ 10600.800 ms  n3 has read its data from the other owners
  10801.100 ms  n1 lives in epoch 5
  10801.300 ms  n2 lives in epoch 5
  10801.300 ms  n3 lives in epoch 5

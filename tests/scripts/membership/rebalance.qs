@@ -42,13 +42,13 @@ e belongs to n1, n5, n4
   3003.300 ms  n1 put c 6: done (quorum, 2 of 3) after 0.550 ms
   3003.700 ms  n2 hears n1 n3 n4 n5
   3003.900 ms  n1 hears n2, n3 hears n2, n4 hears n2, n5 hears n2
-  5003.700 ms  n2 has read its data from the other owners
-  5100.400 ms  n3 has read its data from the other owners
-  5401.100 ms  n1 lives in epoch 3
-  5401.300 ms  n2 lives in epoch 3
-  5401.300 ms  n3 lives in epoch 3
-  5401.300 ms  n4 lives in epoch 3
-  5401.300 ms  n5 lives in epoch 3
+  4404.950 ms  n2 has read its data from the other owners
+  4901.650 ms  n3 has read its data from the other owners
+  5101.100 ms  n1 lives in epoch 3
+  5101.300 ms  n2 lives in epoch 3
+  5101.300 ms  n3 lives in epoch 3
+  5101.300 ms  n4 lives in epoch 3
+  5101.300 ms  n5 lives in epoch 3
 a belongs to n1, n2, n3
 c belongs to n3, n5, n2
 e belongs to n1, n5, n4

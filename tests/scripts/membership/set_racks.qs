@@ -24,18 +24,18 @@ shape belongs to n5, n2, n4
   1001.300 ms  n4 lives in epoch 2
   1001.300 ms  n5 lives in epoch 2
   1001.300 ms  n6 lives in epoch 2
-  3500.400 ms  n6 has read its data from the other owners
-  3700.400 ms  n1 has read its data from the other owners
-  3700.400 ms  n2 has read its data from the other owners
-  3700.400 ms  n3 has read its data from the other owners
-  3700.400 ms  n4 has read its data from the other owners
-  3700.400 ms  n5 has read its data from the other owners
-  3901.100 ms  n1 lives in epoch 3
-  3901.300 ms  n2 lives in epoch 3
-  3901.300 ms  n3 lives in epoch 3
-  3901.300 ms  n4 lives in epoch 3
-  3901.300 ms  n5 lives in epoch 3
-  3901.300 ms  n6 lives in epoch 3
+  3501.200 ms  n6 has read its data from the other owners
+  3501.200 ms  n4 has read its data from the other owners
+  3501.200 ms  n5 has read its data from the other owners
+  3501.600 ms  n1 has read its data from the other owners
+  3501.600 ms  n2 has read its data from the other owners
+  3502.050 ms  n3 has read its data from the other owners
+  3701.100 ms  n1 lives in epoch 3
+  3701.300 ms  n2 lives in epoch 3
+  3701.300 ms  n3 lives in epoch 3
+  3701.300 ms  n4 lives in epoch 3
+  3701.300 ms  n5 lives in epoch 3
+  3701.300 ms  n6 lives in epoch 3
 color belongs to n4, n2, n3
 shape belongs to n5, n4, n3
  12155.400 ms  n2 get color: red (quorum, 2 of 3) after 54.300 ms

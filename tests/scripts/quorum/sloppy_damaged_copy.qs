@@ -50,38 +50,38 @@ status n3
  25502.650 ms  n4 lives in epoch 2
  25502.650 ms  n5 lives in epoch 2
  25502.650 ms  n6 lives in epoch 2
- 28200.400 ms  n1 has read its data from the other owners
- 28200.400 ms  n3 has read its data from the other owners
- 28200.600 ms  n2 has read its data from the other owners
- 28200.600 ms  n5 has read its data from the other owners
- 28200.600 ms  n6 has read its data from the other owners
+ 28002.000 ms  n1 has read its data from the other owners
+ 28002.000 ms  n3 has read its data from the other owners
+ 28002.200 ms  n2 has read its data from the other owners
+ 28002.200 ms  n5 has read its data from the other owners
+ 28002.200 ms  n6 has read its data from the other owners
  45502.450 ms  n1 lives in epoch 3
  45502.650 ms  n2 lives in epoch 3
  45502.650 ms  n3 lives in epoch 3
  45502.650 ms  n4 lives in epoch 3
  45502.650 ms  n5 lives in epoch 3
  45502.650 ms  n6 lives in epoch 3
- 48200.400 ms  n1 has read its data from the other owners
- 48200.400 ms  n3 has read its data from the other owners
- 48200.600 ms  n2 has read its data from the other owners
- 48200.600 ms  n5 has read its data from the other owners
- 48200.600 ms  n6 has read its data from the other owners
- 48401.100 ms  n1 lives in epoch 4
- 48401.300 ms  n2 lives in epoch 4
- 48401.300 ms  n3 lives in epoch 4
- 48401.300 ms  n5 lives in epoch 4
- 48401.300 ms  n6 lives in epoch 4
- 48500.400 ms  n4 lives in epoch 4
- 50500.000 ms  n4 suspects n1, score 2.10
- 50500.000 ms  n4 suspects n2, score 2.10
- 50500.000 ms  n4 suspects n3, score 2.10
- 50500.000 ms  n4 suspects n5, score 2.10
- 50500.000 ms  n4 suspects n6, score 2.10
- 51500.000 ms  n4 marks n1 down
- 51500.000 ms  n4 marks n2 down
- 51500.000 ms  n4 marks n3 down
- 51500.000 ms  n4 marks n5 down
- 51500.000 ms  n4 marks n6 down
+ 48002.000 ms  n1 has read its data from the other owners
+ 48002.000 ms  n3 has read its data from the other owners
+ 48002.200 ms  n2 has read its data from the other owners
+ 48002.200 ms  n5 has read its data from the other owners
+ 48002.200 ms  n6 has read its data from the other owners
+ 48201.100 ms  n1 lives in epoch 4
+ 48201.300 ms  n2 lives in epoch 4
+ 48201.300 ms  n3 lives in epoch 4
+ 48201.300 ms  n5 lives in epoch 4
+ 48201.300 ms  n6 lives in epoch 4
+ 48300.400 ms  n4 lives in epoch 4
+ 50300.000 ms  n4 suspects n1, score 2.10
+ 50300.000 ms  n4 suspects n2, score 2.10
+ 50300.000 ms  n4 suspects n3, score 2.10
+ 50300.000 ms  n4 suspects n5, score 2.10
+ 50300.000 ms  n4 suspects n6, score 2.10
+ 51300.000 ms  n4 marks n1 down
+ 51300.000 ms  n4 marks n2 down
+ 51300.000 ms  n4 marks n3 down
+ 51300.000 ms  n4 marks n5 down
+ 51300.000 ms  n4 marks n6 down
 n1 runs, ready, epoch 4; sees n2 up, n3 up, n5 up, n6 up
 n1 counts hedges 1, hints 3, hints done 3, writes saved for owners that were down 1, late answers 12, refused for the storage 1
 n3 runs, ready, epoch 4; sees n1 up, n2 up, n5 up, n6 up

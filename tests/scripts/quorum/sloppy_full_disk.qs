@@ -48,31 +48,31 @@ n1 counts read repairs 1, repair merges 3, hints 6, writes saved for owners that
  64502.400 ms  n4 lives in epoch 2
  64502.400 ms  n5 lives in epoch 2
  64502.400 ms  n6 lives in epoch 2
- 67200.400 ms  n3 has read its data from the other owners
- 67200.400 ms  n4 has read its data from the other owners
- 67200.600 ms  n2 has read its data from the other owners
- 67200.600 ms  n5 has read its data from the other owners
- 67200.600 ms  n6 has read its data from the other owners
- 67401.100 ms  n1 lives in epoch 3
- 67401.300 ms  n2 lives in epoch 3
- 67401.300 ms  n3 lives in epoch 3
- 67401.300 ms  n4 lives in epoch 3
- 67401.300 ms  n5 lives in epoch 3
- 67401.300 ms  n6 lives in epoch 3
- 69500.000 ms  n1 suspects n2, score 2.10
- 69500.000 ms  n1 suspects n3, score 2.10
- 69500.000 ms  n1 suspects n4, score 2.10
- 69500.000 ms  n1 suspects n5, score 2.10
- 69500.000 ms  n1 suspects n6, score 2.10
- 70500.000 ms  n1 marks n2 down
- 70500.000 ms  n1 marks n3 down
- 70500.000 ms  n1 marks n4 down
- 70500.000 ms  n1 marks n5 down
- 70500.000 ms  n1 marks n6 down
-670500.000 ms  n1 counts n2 as failed
-670500.000 ms  n1 counts n3 as failed
-670500.000 ms  n1 counts n4 as failed
-670500.000 ms  n1 counts n5 as failed
-670500.000 ms  n1 counts n6 as failed
+ 67002.000 ms  n3 has read its data from the other owners
+ 67002.000 ms  n4 has read its data from the other owners
+ 67002.200 ms  n2 has read its data from the other owners
+ 67002.200 ms  n5 has read its data from the other owners
+ 67002.200 ms  n6 has read its data from the other owners
+ 67201.100 ms  n1 lives in epoch 3
+ 67201.300 ms  n2 lives in epoch 3
+ 67201.300 ms  n3 lives in epoch 3
+ 67201.300 ms  n4 lives in epoch 3
+ 67201.300 ms  n5 lives in epoch 3
+ 67201.300 ms  n6 lives in epoch 3
+ 69300.000 ms  n1 suspects n2, score 2.10
+ 69300.000 ms  n1 suspects n3, score 2.10
+ 69300.000 ms  n1 suspects n4, score 2.10
+ 69300.000 ms  n1 suspects n5, score 2.10
+ 69300.000 ms  n1 suspects n6, score 2.10
+ 70300.000 ms  n1 marks n2 down
+ 70300.000 ms  n1 marks n3 down
+ 70300.000 ms  n1 marks n4 down
+ 70300.000 ms  n1 marks n5 down
+ 70300.000 ms  n1 marks n6 down
+670300.000 ms  n1 counts n2 as failed
+670300.000 ms  n1 counts n3 as failed
+670300.000 ms  n1 counts n4 as failed
+670300.000 ms  n1 counts n5 as failed
+670300.000 ms  n1 counts n6 as failed
 n1 runs, not ready, epoch 3; sees n2 failed, n3 failed, n4 failed, n5 failed, n6 failed
 n1 counts read repairs 1, repair merges 3, hints 6, writes saved for owners that were down 2, late answers 2, refused for the storage 12

@@ -26,27 +26,27 @@ status n2
  10501.850 ms  n4 lives in epoch 2
  10501.850 ms  n5 lives in epoch 2
  10501.850 ms  n6 lives in epoch 2
- 13200.400 ms  n1 has read its data from the other owners
- 13200.400 ms  n3 has read its data from the other owners
- 13200.400 ms  n4 has read its data from the other owners
- 13200.400 ms  n5 has read its data from the other owners
- 13200.400 ms  n6 has read its data from the other owners
- 13401.100 ms  n1 lives in epoch 3
- 13401.300 ms  n3 lives in epoch 3
- 13401.300 ms  n4 lives in epoch 3
- 13401.300 ms  n5 lives in epoch 3
- 13401.300 ms  n6 lives in epoch 3
- 13500.950 ms  n2 lives in epoch 3
- 15400.550 ms  n2 suspects n1, score 2.00
- 15400.550 ms  n2 suspects n3, score 2.00
- 15400.550 ms  n2 suspects n4, score 2.00
- 15400.550 ms  n2 suspects n5, score 2.00
- 15400.550 ms  n2 suspects n6, score 2.00
- 16400.550 ms  n2 marks n1 down
- 16400.550 ms  n2 marks n3 down
- 16400.550 ms  n2 marks n4 down
- 16400.550 ms  n2 marks n5 down
- 16400.550 ms  n2 marks n6 down
+ 13002.000 ms  n1 has read its data from the other owners
+ 13002.000 ms  n5 has read its data from the other owners
+ 13002.000 ms  n6 has read its data from the other owners
+ 13002.000 ms  n4 has read its data from the other owners
+ 13002.450 ms  n3 has read its data from the other owners
+ 13201.100 ms  n1 lives in epoch 3
+ 13201.300 ms  n3 lives in epoch 3
+ 13201.300 ms  n4 lives in epoch 3
+ 13201.300 ms  n5 lives in epoch 3
+ 13201.300 ms  n6 lives in epoch 3
+ 13300.950 ms  n2 lives in epoch 3
+ 15200.550 ms  n2 suspects n1, score 2.00
+ 15200.550 ms  n2 suspects n3, score 2.00
+ 15200.550 ms  n2 suspects n4, score 2.00
+ 15200.550 ms  n2 suspects n5, score 2.00
+ 15200.550 ms  n2 suspects n6, score 2.00
+ 16200.550 ms  n2 marks n1 down
+ 16200.550 ms  n2 marks n3 down
+ 16200.550 ms  n2 marks n4 down
+ 16200.550 ms  n2 marks n5 down
+ 16200.550 ms  n2 marks n6 down
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up, n6 up
 n1 counts late answers 4
 n2 runs, not ready, epoch 3; sees n1 down, n3 down, n4 down, n5 down, n6 down

@@ -55,7 +55,7 @@ get n5 k4 level=all
  20202.800 ms  n6 lives in epoch 2
  20203.000 ms  n7 hears n1 n2 n3 n4 n5 n6
  20203.200 ms  n1 hears n7, n2 hears n7, n3 hears n7, n4 hears n7, n5 hears n7, n6 hears n7
- 22207.800 ms  n7 has read its data from the other owners
+ 22209.800 ms  n7 has read its data from the other owners
  22402.600 ms  n1 lives in epoch 3
  22402.800 ms  n2 lives in epoch 3
  22402.800 ms  n3 lives in epoch 3
@@ -70,30 +70,30 @@ get n5 k4 level=all
  24207.800 ms  n5 lives in epoch 4
  24207.800 ms  n6 lives in epoch 4
  24207.800 ms  n7 lives in epoch 4
- 26900.400 ms  n2 has read its data from the other owners
- 26900.400 ms  n3 has read its data from the other owners
- 26900.400 ms  n5 has read its data from the other owners
- 26900.600 ms  n1 has read its data from the other owners
- 26900.600 ms  n4 has read its data from the other owners
- 26900.600 ms  n6 has read its data from the other owners
- 27002.600 ms  n1 lives in epoch 5
- 27002.800 ms  n2 lives in epoch 5
- 27002.800 ms  n3 lives in epoch 5
- 27002.800 ms  n4 lives in epoch 5
- 27002.800 ms  n5 lives in epoch 5
- 27002.800 ms  n6 lives in epoch 5
- 27003.000 ms  n7 lives in epoch 5
+ 26702.000 ms  n3 has read its data from the other owners
+ 26702.200 ms  n1 has read its data from the other owners
+ 26702.400 ms  n2 has read its data from the other owners
+ 26702.600 ms  n4 has read its data from the other owners
+ 26702.600 ms  n6 has read its data from the other owners
+ 26707.650 ms  n5 has read its data from the other owners
+ 26902.600 ms  n1 lives in epoch 5
+ 26902.800 ms  n2 lives in epoch 5
+ 26902.800 ms  n3 lives in epoch 5
+ 26902.800 ms  n4 lives in epoch 5
+ 26902.800 ms  n5 lives in epoch 5
+ 26902.800 ms  n6 lives in epoch 5
+ 26903.000 ms  n7 lives in epoch 5
  28207.050 ms  n5 add k4 3: done (quorum, 2 of 3) after 0.550 ms
- 29002.600 ms  n7 suspects n1, score 2.00
- 29002.600 ms  n7 suspects n2, score 2.00
- 29002.600 ms  n7 suspects n3, score 2.00
- 29002.600 ms  n7 suspects n4, score 2.00
- 29002.600 ms  n7 suspects n6, score 2.00
- 29102.600 ms  n7 suspects n5, score 2.10
- 30002.600 ms  n7 marks n1 down
- 30002.600 ms  n7 marks n2 down
- 30002.600 ms  n7 marks n3 down
- 30002.600 ms  n7 marks n4 down
- 30002.600 ms  n7 marks n6 down
- 30102.600 ms  n7 marks n5 down
+ 28902.600 ms  n7 suspects n1, score 2.00
+ 28902.600 ms  n7 suspects n2, score 2.00
+ 28902.600 ms  n7 suspects n3, score 2.00
+ 28902.600 ms  n7 suspects n4, score 2.00
+ 28902.600 ms  n7 suspects n6, score 2.00
+ 29002.600 ms  n7 suspects n5, score 2.10
+ 29902.600 ms  n7 marks n1 down
+ 29902.600 ms  n7 marks n2 down
+ 29902.600 ms  n7 marks n3 down
+ 29902.600 ms  n7 marks n4 down
+ 29902.600 ms  n7 marks n6 down
+ 30002.600 ms  n7 marks n5 down
  88207.450 ms  n5 get k4: 18 (all, 3 of 3) after 0.400 ms

@@ -17,13 +17,13 @@ status n1
   5001.850 ms  n3 lives in epoch 2
   5001.850 ms  n4 lives in epoch 2
   5001.850 ms  n5 lives in epoch 2
-  7700.400 ms  n1 has read its data from the other owners
-  7700.400 ms  n3 has read its data from the other owners
-  7700.400 ms  n4 has read its data from the other owners
-  7700.400 ms  n5 has read its data from the other owners
-  7901.100 ms  n1 lives in epoch 3
-  7901.300 ms  n3 lives in epoch 3
-  7901.300 ms  n4 lives in epoch 3
-  7901.300 ms  n5 lives in epoch 3
+  7101.200 ms  n1 has read its data from the other owners
+  8200.800 ms  n3 has read its data from the other owners
+  8200.800 ms  n4 has read its data from the other owners
+  8200.800 ms  n5 has read its data from the other owners
+  8501.100 ms  n1 lives in epoch 3
+  8501.300 ms  n3 lives in epoch 3
+  8501.300 ms  n4 lives in epoch 3
+  8501.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up
 n1 counts read repairs 1, repair merges 1, hints 1, hints done 1, writes saved for owners that were down 1, copies handed back 1, late answers 4

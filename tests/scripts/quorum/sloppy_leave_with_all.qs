@@ -27,14 +27,14 @@ apple belongs to n2, n5, n3
  25501.850 ms  n3 lives in epoch 2
  25501.850 ms  n4 lives in epoch 2
  25501.850 ms  n5 lives in epoch 2
- 28200.400 ms  n1 has read its data from the other owners
- 28200.400 ms  n3 has read its data from the other owners
- 28200.400 ms  n4 has read its data from the other owners
- 28200.400 ms  n5 has read its data from the other owners
- 28401.100 ms  n1 lives in epoch 3
- 28401.300 ms  n3 lives in epoch 3
- 28401.300 ms  n4 lives in epoch 3
- 28401.300 ms  n5 lives in epoch 3
+ 27601.200 ms  n1 has read its data from the other owners
+ 28700.800 ms  n3 has read its data from the other owners
+ 28700.800 ms  n4 has read its data from the other owners
+ 28700.800 ms  n5 has read its data from the other owners
+ 29001.100 ms  n1 lives in epoch 3
+ 29001.300 ms  n3 lives in epoch 3
+ 29001.300 ms  n4 lives in epoch 3
+ 29001.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up
 n1 counts read repairs 1, repair merges 1, hints 1, hints done 1, writes saved for owners that were down 1, copies handed back 1, late answers 4
 n4 runs, ready, epoch 3; sees n1 up, n3 up, n5 up

@@ -59,14 +59,14 @@ get n5 k4 level=all
   5501.500 ms  n6 marks n1 down
   5501.500 ms  n6 marks n2 down
   5501.500 ms  n6 marks n3 down
-  7603.900 ms  n7 has read its data from the other owners
-  7801.100 ms  n1 lives in epoch 3
-  7801.300 ms  n2 lives in epoch 3
-  7801.300 ms  n3 lives in epoch 3
-  7801.300 ms  n5 lives in epoch 3
-  7801.300 ms  n7 lives in epoch 3
-  7801.900 ms  n4 lives in epoch 3
-  7801.900 ms  n6 lives in epoch 3
+  6902.300 ms  n7 has read its data from the other owners
+  7001.100 ms  n1 lives in epoch 3
+  7001.300 ms  n2 lives in epoch 3
+  7001.300 ms  n3 lives in epoch 3
+  7001.300 ms  n5 lives in epoch 3
+  7001.300 ms  n7 lives in epoch 3
+  7001.900 ms  n4 lives in epoch 3
+  7001.900 ms  n6 lives in epoch 3
  11600.000 ms  n1 suspects n7, score 2.10
  11600.000 ms  n2 suspects n7, score 2.10
  11600.000 ms  n3 suspects n7, score 2.10
@@ -85,19 +85,19 @@ get n5 k4 level=all
  13602.800 ms  n5 lives in epoch 4
  13701.900 ms  n4 lives in epoch 4
  13701.900 ms  n6 lives in epoch 4
- 16300.400 ms  n5 has read its data from the other owners
+ 16102.900 ms  n5 has read its data from the other owners
  19700.400 ms  n1 hears n4 n6, n2 hears n4 n6, n3 hears n4 n6
  19700.600 ms  n4 hears n1 n2 n3, n6 hears n1 n2 n3
- 19900.400 ms  n1 has read its data from the other owners
- 20300.400 ms  n2 has read its data from the other owners
- 20300.400 ms  n3 has read its data from the other owners
  20400.600 ms  n4 has read its data from the other owners
  20400.600 ms  n6 has read its data from the other owners
- 20501.100 ms  n1 lives in epoch 5
- 20501.300 ms  n2 lives in epoch 5
- 20501.300 ms  n3 lives in epoch 5
- 20501.300 ms  n4 lives in epoch 5
- 20501.300 ms  n5 lives in epoch 5
- 20501.300 ms  n6 lives in epoch 5
- 20512.050 ms  n5 put k4 c: done (quorum, 2 of 3) after 0.550 ms
- 80512.450 ms  n5 get k4: siblings a and b and c (all, 3 of 3) after 0.400 ms
+ 20512.450 ms  n5 put k4 c: done (quorum, 2 of 3) after 0.950 ms
+ 20600.400 ms  n1 has read its data from the other owners
+ 20600.400 ms  n2 has read its data from the other owners
+ 20600.400 ms  n3 has read its data from the other owners
+ 20801.100 ms  n1 lives in epoch 5
+ 20801.300 ms  n2 lives in epoch 5
+ 20801.300 ms  n3 lives in epoch 5
+ 20801.300 ms  n4 lives in epoch 5
+ 20801.300 ms  n5 lives in epoch 5
+ 20801.300 ms  n6 lives in epoch 5
+ 80512.850 ms  n5 get k4: siblings a and b and c (all, 3 of 3) after 0.400 ms

@@ -44,11 +44,11 @@ get n3 apple level=all
  80001.850 ms  n4 lives in epoch 2
  80001.850 ms  n5 lives in epoch 2
  80001.850 ms  n6 lives in epoch 2
- 82700.400 ms  n3 has read its data from the other owners
- 82700.400 ms  n4 has read its data from the other owners
- 82700.950 ms  n2 has read its data from the other owners
- 82700.950 ms  n5 has read its data from the other owners
- 82700.950 ms  n6 has read its data from the other owners
+ 82101.600 ms  n3 has read its data from the other owners
+ 82101.600 ms  n4 has read its data from the other owners
+ 82102.150 ms  n2 has read its data from the other owners
+ 82102.150 ms  n5 has read its data from the other owners
+ 82102.150 ms  n6 has read its data from the other owners
  83001.650 ms  n2 lives in epoch 3
  83001.850 ms  n3 lives in epoch 3
  83001.850 ms  n4 lives in epoch 3

@@ -55,11 +55,11 @@ get n3 apple level=all
  63580.300 ms  n4 lives in epoch 2
  63580.300 ms  n5 lives in epoch 2
  63580.300 ms  n6 lives in epoch 2
- 66320.000 ms  n3 has read its data from the other owners
- 66320.000 ms  n4 has read its data from the other owners
- 66340.150 ms  n2 has read its data from the other owners
- 66340.150 ms  n5 has read its data from the other owners
- 66340.150 ms  n6 has read its data from the other owners
+ 66080.000 ms  n3 has read its data from the other owners
+ 66080.000 ms  n4 has read its data from the other owners
+ 66100.150 ms  n2 has read its data from the other owners
+ 66100.150 ms  n5 has read its data from the other owners
+ 66100.150 ms  n6 has read its data from the other owners
  67360.450 ms  n2 lives in epoch 3
  67420.450 ms  n3 lives in epoch 3
  67420.450 ms  n4 lives in epoch 3

@@ -38,9 +38,9 @@ expect n5 holds color red
  10101.300 ms  n5 lives in epoch 2
  11000.550 ms  n2 marks n3 down
  11000.550 ms  n2 marks n4 down
- 12600.400 ms  n5 has read its data from the other owners
- 12600.600 ms  n2 has read its data from the other owners
- 12600.850 ms  n1 has read its data from the other owners
+ 12601.000 ms  n2 has read its data from the other owners
+ 12601.250 ms  n1 has read its data from the other owners
+ 12601.250 ms  n5 has read its data from the other owners
  12801.100 ms  n1 lives in epoch 3
  12801.300 ms  n2 lives in epoch 3
  12801.300 ms  n5 lives in epoch 3

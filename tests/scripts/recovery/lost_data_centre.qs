@@ -48,9 +48,9 @@ put n2 global later level=all
   6001.100 ms  n1 lives in epoch 2
   6001.300 ms  n2 lives in epoch 2
   6001.300 ms  n3 lives in epoch 2
-  8500.850 ms  n1 has read its data from the other owners
-  8500.850 ms  n2 has read its data from the other owners
-  8500.850 ms  n3 has read its data from the other owners
+  8500.800 ms  n3 has read its data from the other owners
+  8501.250 ms  n1 has read its data from the other owners
+  8501.250 ms  n2 has read its data from the other owners
   8801.100 ms  n1 lives in epoch 3
   8801.300 ms  n2 lives in epoch 3
   8801.300 ms  n3 lives in epoch 3

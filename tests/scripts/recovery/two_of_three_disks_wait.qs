@@ -31,14 +31,14 @@ status n3
  12002.600 ms  n1 lives in epoch 2
  12002.800 ms  n2 lives in epoch 2
  12002.800 ms  n3 lives in epoch 2
- 14802.600 ms  n2 lives in epoch 3
- 14802.600 ms  n2 has read its data from the other owners
- 14802.800 ms  n1 lives in epoch 3
- 14802.800 ms  n1 has read its data from the other owners
- 14802.800 ms  n3 lives in epoch 3
- 15002.600 ms  n1 lives in epoch 4
- 15002.800 ms  n2 lives in epoch 4
- 15002.800 ms  n3 lives in epoch 4
+ 14602.600 ms  n2 lives in epoch 3
+ 14602.600 ms  n2 has read its data from the other owners
+ 14602.800 ms  n1 lives in epoch 3
+ 14602.800 ms  n3 lives in epoch 3
+ 14603.500 ms  n1 has read its data from the other owners
+ 14802.600 ms  n1 lives in epoch 4
+ 14802.800 ms  n2 lives in epoch 4
+ 14802.800 ms  n3 lives in epoch 4
  18002.850 ms  n3 put color red: done (quorum, 2 of 3) after 0.550 ms
  18002.850 ms  n3 atomic lock/a put bob if=absent: not done after 0.000 ms: acknowledged writes may have been lost with the data of n1, n2. Linearizable keys that may have gone back are refused until an operator runs `quorate cluster recover`
 n3 runs, ready, epoch 4; sees n1 up, n2 up

@@ -46,24 +46,24 @@ expect n1 holds k1 v
   7809.300 ms  n3 lives in epoch 3
   7809.300 ms  n4 lives in epoch 3
   7809.300 ms  n5 lives in epoch 3
-  8401.100 ms  n2 lives in epoch 4
-  8401.300 ms  n1 lives in epoch 4
-  8401.300 ms  n3 lives in epoch 4
-  8401.300 ms  n4 lives in epoch 4
-  8401.300 ms  n5 lives in epoch 4
-  8410.200 ms  n1 lives in epoch 5
-  8410.200 ms  n1 has read its data from the other owners
-  8410.400 ms  n2 lives in epoch 5
-  8410.400 ms  n3 lives in epoch 5
-  8410.400 ms  n3 has read its data from the other owners
-  8410.400 ms  n4 lives in epoch 5
-  8410.400 ms  n4 has read its data from the other owners
-  8410.400 ms  n5 lives in epoch 5
-  8609.100 ms  n1 lives in epoch 6
-  8609.300 ms  n2 lives in epoch 6
-  8609.300 ms  n3 lives in epoch 6
-  8609.300 ms  n4 lives in epoch 6
-  8609.300 ms  n5 lives in epoch 6
+  8609.100 ms  n4 lives in epoch 4
+  8609.300 ms  n1 lives in epoch 4
+  8609.300 ms  n2 lives in epoch 4
+  8609.300 ms  n3 lives in epoch 4
+  8609.300 ms  n5 lives in epoch 4
+  8710.200 ms  n1 lives in epoch 5
+  8710.200 ms  n1 has read its data from the other owners
+  8710.400 ms  n2 lives in epoch 5
+  8710.400 ms  n3 lives in epoch 5
+  8710.400 ms  n3 has read its data from the other owners
+  8710.400 ms  n4 lives in epoch 5
+  8710.400 ms  n4 has read its data from the other owners
+  8710.400 ms  n5 lives in epoch 5
+  8909.100 ms  n1 lives in epoch 6
+  8909.300 ms  n2 lives in epoch 6
+  8909.300 ms  n3 lives in epoch 6
+  8909.300 ms  n4 lives in epoch 6
+  8909.300 ms  n5 lives in epoch 6
  10009.100 ms  n5 lives in epoch 7
  10009.300 ms  n1 lives in epoch 7
  10009.300 ms  n2 lives in epoch 7

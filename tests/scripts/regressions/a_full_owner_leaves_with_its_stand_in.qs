@@ -28,9 +28,9 @@ status n2
  11001.850 ms  n3 lives in epoch 2
  11001.850 ms  n4 lives in epoch 2
  11001.850 ms  n5 lives in epoch 2
- 13700.400 ms  n1 has read its data from the other owners
- 13700.400 ms  n2 has read its data from the other owners
- 13700.400 ms  n5 has read its data from the other owners
+ 13501.200 ms  n1 has read its data from the other owners
+ 13501.200 ms  n2 has read its data from the other owners
+ 13501.600 ms  n5 has read its data from the other owners
  14001.100 ms  n1 lives in epoch 3
  14001.300 ms  n2 lives in epoch 3
  14001.300 ms  n5 lives in epoch 3

@@ -29,17 +29,17 @@ status n4
   2521.300 ms  n3 lives in epoch 2
   3112.100 ms  n4 marks n1 down
   3112.100 ms  n4 marks n2 down
-  5122.450 ms  n1 lives in epoch 3
-  5122.450 ms  n1 has read its data from the other owners
-  5122.650 ms  n2 lives in epoch 3
-  5122.650 ms  n2 has read its data from the other owners
-  5122.650 ms  n3 lives in epoch 3
-  5421.100 ms  n1 lives in epoch 4
-  5421.300 ms  n2 lives in epoch 4
-  5421.300 ms  n3 lives in epoch 4
-  5521.100 ms  n3 lives in epoch 5
-  5521.300 ms  n1 lives in epoch 5
-  5521.300 ms  n2 lives in epoch 5
+  4722.450 ms  n1 lives in epoch 3
+  4722.450 ms  n1 has read its data from the other owners
+  4722.650 ms  n2 lives in epoch 3
+  4722.650 ms  n2 has read its data from the other owners
+  4722.650 ms  n3 lives in epoch 3
+  4921.100 ms  n1 lives in epoch 4
+  4921.300 ms  n2 lives in epoch 4
+  4921.300 ms  n3 lives in epoch 4
+  5021.100 ms  n3 lives in epoch 5
+  5021.300 ms  n1 lives in epoch 5
+  5021.300 ms  n2 lives in epoch 5
  12020.550 ms  n1 put color red: done (quorum, 2 of 3) after 0.550 ms
  12020.950 ms  n3 get color: red (quorum, 2 of 3) after 0.400 ms
 n1 runs, ready, epoch 5; sees n2 up, n3 up

@@ -29,7 +29,7 @@ get n2 k11 level=all
   1001.300 ms  n4 lives in epoch 2
   1001.500 ms  n6 hears n1 n2 n3 n4
   1001.700 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6
-  3001.500 ms  n6 has read its data from the other owners
+  3002.700 ms  n6 has read its data from the other owners
   3301.100 ms  n1 lives in epoch 3
   3301.300 ms  n2 lives in epoch 3
   3301.300 ms  n3 lives in epoch 3
@@ -72,12 +72,12 @@ k11 belongs to n4, n2, n3
  28002.400 ms  n6 lives in epoch 4
  28002.600 ms  n5 hears n1 n2 n3 n4 n6
  28002.800 ms  n1 hears n5, n2 hears n5, n3 hears n5, n4 hears n5, n6 hears n5
- 30002.600 ms  n5 has read its data from the other owners
- 30602.800 ms  n1 has read its data from the other owners
- 30602.800 ms  n2 has read its data from the other owners
- 30602.800 ms  n4 has read its data from the other owners
- 30602.800 ms  n6 has read its data from the other owners
- 30602.800 ms  n3 has read its data from the other owners
+ 30004.200 ms  n5 has read its data from the other owners
+ 30404.000 ms  n1 has read its data from the other owners
+ 30404.000 ms  n2 has read its data from the other owners
+ 30404.000 ms  n4 has read its data from the other owners
+ 30404.000 ms  n3 has read its data from the other owners
+ 30404.900 ms  n6 has read its data from the other owners
 k11 belongs to n4, n2, n3
  88001.500 ms  n6 hears n1 n2 n3 n4 n5
  88001.700 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6

@@ -49,9 +49,9 @@ a belongs to n4, n2, n3
   8002.400 ms  n2 lives in epoch 2
   8002.400 ms  n3 lives in epoch 2
   8002.400 ms  n4 lives in epoch 2
- 10700.400 ms  n2 has read its data from the other owners
- 10700.400 ms  n3 has read its data from the other owners
- 25401.750 ms  n1 has read its data from the other owners
+ 10501.200 ms  n2 has read its data from the other owners
+ 10502.250 ms  n1 has read its data from the other owners
+ 13500.400 ms  n3 has read its data from the other owners
 n1 holds a: new (n4 at 6000.550 ms); record 1b54
 n2 holds a: old (n1 at 1000.000 ms); record ae7d
 n3 holds a: old (n1 at 1000.000 ms); record ae7d
@@ -69,4 +69,4 @@ n3 holds a: old (n1 at 1000.000 ms); record ae7d
  73200.000 ms  n4 marks n1 down
  73200.000 ms  n4 marks n2 down
  73200.000 ms  n4 marks n3 down
- 88001.500 ms  n2 get a: new (all, 3 of 3) after 0.400 ms
+ 88002.050 ms  n2 get a: new (all, 3 of 3) after 0.950 ms

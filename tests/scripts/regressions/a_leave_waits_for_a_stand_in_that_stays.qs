@@ -46,9 +46,9 @@ a belongs to n4, n2, n3
   8002.400 ms  n2 lives in epoch 2
   8002.400 ms  n3 lives in epoch 2
   8002.400 ms  n4 lives in epoch 2
- 10700.400 ms  n1 has read its data from the other owners
- 10700.400 ms  n2 has read its data from the other owners
- 10700.400 ms  n3 has read its data from the other owners
+ 10501.200 ms  n2 has read its data from the other owners
+ 10501.200 ms  n3 has read its data from the other owners
+ 10502.100 ms  n1 has read its data from the other owners
 148001.500 ms  n1 lives in epoch 2
 148001.500 ms  n1 hears n2 n3 n4
 148001.700 ms  n2 hears n1, n3 hears n1, n4 hears n1

@@ -60,18 +60,18 @@ status n2
   6009.550 ms  n1 lives in epoch 2
   6009.550 ms  n4 lives in epoch 2
   6009.550 ms  n5 lives in epoch 2
-  8500.400 ms  n5 has read its data from the other owners
-  8700.400 ms  n1 has read its data from the other owners
-  8700.400 ms  n2 has read its data from the other owners
-  8901.100 ms  n1 lives in epoch 3
-  8901.300 ms  n2 lives in epoch 3
-  8901.300 ms  n5 lives in epoch 3
-  9000.400 ms  n4 lives in epoch 3
- 11000.000 ms  n4 suspects n1, score 2.10
- 11000.000 ms  n4 suspects n2, score 2.10
- 11000.000 ms  n4 suspects n5, score 2.10
- 12000.000 ms  n4 marks n1 down
- 12000.000 ms  n4 marks n2 down
- 12000.000 ms  n4 marks n5 down
+  9200.400 ms  n5 has read its data from the other owners
+  9200.800 ms  n1 has read its data from the other owners
+  9201.250 ms  n2 has read its data from the other owners
+  9401.100 ms  n1 lives in epoch 3
+  9401.300 ms  n2 lives in epoch 3
+  9401.300 ms  n5 lives in epoch 3
+  9500.400 ms  n4 lives in epoch 3
+ 11500.000 ms  n4 suspects n1, score 2.10
+ 11500.000 ms  n4 suspects n2, score 2.10
+ 11500.000 ms  n4 suspects n5, score 2.10
+ 12500.000 ms  n4 marks n1 down
+ 12500.000 ms  n4 marks n2 down
+ 12500.000 ms  n4 marks n5 down
 n2 runs, ready, epoch 3; sees n1 up, n5 up
 n2 counts read repairs 3, repair merges 4, hints 8, hints done 8, writes saved for owners that were down 3, copies handed back 3, late answers 2

@@ -21,7 +21,7 @@ get n3 a
   1101.850 ms  n3 lives in epoch 2
   1102.050 ms  n4 hears n1 n2 n3
   1102.250 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  3102.050 ms  n4 has read its data from the other owners
+  3102.850 ms  n4 has read its data from the other owners
   3301.100 ms  n1 lives in epoch 3
   3301.300 ms  n2 lives in epoch 3
   3301.300 ms  n3 lives in epoch 3

@@ -22,7 +22,7 @@ get n3 a
   1002.400 ms  n3 lives in epoch 2
   1002.600 ms  n4 hears n1 n2 n3
   1002.800 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  3003.500 ms  n4 has read its data from the other owners
+  3003.850 ms  n4 has read its data from the other owners
   3201.100 ms  n1 lives in epoch 3
   3201.300 ms  n2 lives in epoch 3
   3201.300 ms  n3 lives in epoch 3

@@ -27,9 +27,9 @@ get n3 a
   1101.850 ms  n2 lives in epoch 2
   1101.850 ms  n3 lives in epoch 2
   1101.850 ms  n4 lives in epoch 2
-  3600.400 ms  n1 has read its data from the other owners
-  3600.400 ms  n3 has read its data from the other owners
-  3600.400 ms  n4 has read its data from the other owners
+  3600.800 ms  n3 has read its data from the other owners
+  3600.800 ms  n4 has read its data from the other owners
+  3601.250 ms  n1 has read its data from the other owners
   3801.100 ms  n1 lives in epoch 3
   3801.300 ms  n3 lives in epoch 3
   3801.300 ms  n4 lives in epoch 3

@@ -31,19 +31,19 @@ expect n3 holds k first
   5001.300 ms  n2 lives in epoch 4
   5001.500 ms  n3 hears n1 n2
   5001.700 ms  n1 hears n3, n2 hears n3
-  7001.500 ms  n3 has read its data from the other owners
+  7001.900 ms  n3 has read its data from the other owners
   7201.100 ms  n1 lives in epoch 5
   7201.300 ms  n2 lives in epoch 5
   7201.300 ms  n3 lives in epoch 5
  10001.100 ms  n1 lives in epoch 6
  10001.300 ms  n2 lives in epoch 6
  10001.300 ms  n3 lives in epoch 6
- 12401.700 ms  n1 has read its data from the other owners
- 12401.700 ms  n2 has read its data from the other owners
- 12500.600 ms  n3 has read its data from the other owners
- 12601.100 ms  n1 lives in epoch 7
- 12601.300 ms  n2 lives in epoch 7
- 12601.300 ms  n3 lives in epoch 7
+ 12402.100 ms  n1 has read its data from the other owners
+ 12402.100 ms  n2 has read its data from the other owners
+ 12501.000 ms  n3 has read its data from the other owners
+ 12701.100 ms  n1 lives in epoch 7
+ 12701.300 ms  n2 lives in epoch 7
+ 12701.300 ms  n3 lives in epoch 7
  15000.550 ms  n2 put k first: done (quorum, 2 of 3) after 0.550 ms
  17000.300 ms  n2 suspects n1, score 2.00
  17001.100 ms  n3 suspects n1, score 2.00

@@ -46,9 +46,9 @@ a belongs to n4, n2, n3
   8002.400 ms  n2 lives in epoch 2
   8002.400 ms  n3 lives in epoch 2
   8002.400 ms  n4 lives in epoch 2
- 10700.400 ms  n1 has read its data from the other owners
- 10700.400 ms  n2 has read its data from the other owners
- 10700.400 ms  n3 has read its data from the other owners
+ 10501.200 ms  n2 has read its data from the other owners
+ 10501.200 ms  n3 has read its data from the other owners
+ 10502.100 ms  n1 has read its data from the other owners
  36601.100 ms  n1 lives in epoch 3
  36601.300 ms  n2 lives in epoch 3
  36601.300 ms  n3 lives in epoch 3

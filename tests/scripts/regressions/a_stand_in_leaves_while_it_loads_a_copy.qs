@@ -49,9 +49,9 @@ get n2 a level=all
   7006.850 ms  n4 lives in epoch 2
   7006.850 ms  n5 lives in epoch 2
   8935.100 ms  n1 put a new: done (quorum, 2 of 3) after 1950.550 ms
-  9685.950 ms  n2 has read its data from the other owners
-  9685.950 ms  n4 has read its data from the other owners
-  9685.950 ms  n5 has read its data from the other owners
+  9487.150 ms  n2 has read its data from the other owners
+  9487.150 ms  n4 has read its data from the other owners
+  9487.150 ms  n5 has read its data from the other owners
  17515.114 ms  n1 lives in epoch 3
  17515.314 ms  n2 lives in epoch 3
  17515.314 ms  n4 lives in epoch 3

@@ -83,8 +83,8 @@ get n3 apple level=all
  40100.400 ms  n1 hears n3 n5, n3 hears n1 n2 n4, n4 hears n3 n5, n5 hears n1 n2 n4
  40100.600 ms  n2 hears n3 n5
  42002.750 ms  n2 has read its data from the other owners
- 42100.400 ms  n3 has read its data from the other owners
- 42100.400 ms  n5 has read its data from the other owners
+ 42901.150 ms  n3 has read its data from the other owners
+ 42901.150 ms  n5 has read its data from the other owners
  43901.100 ms  n1 lives in epoch 3
  43901.300 ms  n2 lives in epoch 3
  43901.300 ms  n3 lives in epoch 3

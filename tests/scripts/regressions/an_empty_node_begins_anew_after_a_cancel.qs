@@ -23,7 +23,7 @@ get n2 k1 level=all
   1360.600 ms  n2 hears n1
   1383.867 ms  n3 hears n1
   1384.067 ms  n1 hears n3
-  4083.867 ms  n3 has read its data from the other owners
+  3483.867 ms  n3 has read its data from the other owners
   6002.824 ms  n1 lives in epoch 3
   6003.024 ms  n2 lives in epoch 3
   6083.867 ms  n3 lives in epoch 3

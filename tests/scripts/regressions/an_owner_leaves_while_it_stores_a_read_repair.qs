@@ -48,21 +48,21 @@ get n1 a
   5100.000 ms  n3 marks n4 down
   5200.200 ms  n4 learns that n2 does not hear it
   6002.500 ms  n4 get a: new (quorum, 2 of 3) after 4000.950 ms
-  6100.400 ms  n3 has read its data from the other owners
   6200.600 ms  n4 lives in epoch 2
   6201.400 ms  n4 has read its data from the other owners
   6201.750 ms  n1 hears n4, n2 hears n4, n3 hears n4
   6201.950 ms  n4 hears n1 n2 n3
-  6501.000 ms  n1 has read its data from the other owners
-  6601.100 ms  n1 lives in epoch 3
-  6601.300 ms  n3 lives in epoch 3
-  6601.300 ms  n4 lives in epoch 3
-  6700.400 ms  n2 lives in epoch 3
-  8600.000 ms  n2 suspects n4, score 2.10
-  8700.000 ms  n2 suspects n1, score 2.10
-  8700.000 ms  n2 suspects n3, score 2.10
-  9600.000 ms  n2 marks n4 down
-  9700.000 ms  n2 marks n1 down
-  9700.000 ms  n2 marks n3 down
+  6501.300 ms  n1 has read its data from the other owners
+  7000.400 ms  n3 has read its data from the other owners
+  7201.100 ms  n1 lives in epoch 3
+  7201.300 ms  n3 lives in epoch 3
+  7201.300 ms  n4 lives in epoch 3
+  7300.400 ms  n2 lives in epoch 3
+  9200.000 ms  n2 suspects n4, score 2.10
+  9300.000 ms  n2 suspects n1, score 2.10
+  9300.000 ms  n2 suspects n3, score 2.10
+ 10200.000 ms  n2 marks n4 down
+ 10300.000 ms  n2 marks n1 down
+ 10300.000 ms  n2 marks n3 down
  11155.550 ms  n3 get a: new (quorum, 2 of 3) after 52.500 ms
  11210.400 ms  n1 get a: new (quorum, 2 of 3) after 54.850 ms

@@ -14,7 +14,7 @@ expect n1 holds a nothing
   2501.000 ms  n3 lives in epoch 2
   2501.200 ms  n4 hears n1 n2 n3
   2501.400 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  4501.200 ms  n4 has read its data from the other owners
+  4502.000 ms  n4 has read its data from the other owners
   5600.800 ms  n1 lives in epoch 3
   5601.000 ms  n2 lives in epoch 3
   5601.000 ms  n3 lives in epoch 3

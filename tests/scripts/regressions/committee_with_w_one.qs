@@ -34,12 +34,11 @@ status n3
  45602.050 ms  n1 lives in epoch 3
  45602.250 ms  n2 lives in epoch 3
  45602.250 ms  n3 lives in epoch 3
- 48100.400 ms  n1 has read its data from the other owners
- 48100.400 ms  n2 has read its data from the other owners
- 48300.600 ms  n3 has read its data from the other owners
- 48501.100 ms  n1 lives in epoch 4
- 48501.300 ms  n2 lives in epoch 4
- 48501.300 ms  n3 lives in epoch 4
+ 48100.800 ms  n1 has read its data from the other owners
+ 48100.800 ms  n2 has read its data from the other owners
+ 48600.200 ms  n3 has read its data from the other owners
+ 48701.100 ms  n1 lives in epoch 4
+ 48701.300 ms  n2 lives in epoch 4
+ 48701.300 ms  n3 lives in epoch 4
  85601.350 ms  n1 get apple: red (all, 3 of 3) after 0.400 ms
 n3 runs, ready, epoch 4; sees n1 up, n2 up
-n3 counts unchanged 1

@@ -55,19 +55,19 @@ get n4 lock4
   9320.600 ms  n2 lives in epoch 2
   9320.600 ms  n3 lives in epoch 2
   9320.600 ms  n4 lives in epoch 2
- 11820.000 ms  n1 has read its data from the other owners
- 11820.000 ms  n2 has read its data from the other owners
- 12020.600 ms  n4 has read its data from the other owners
- 12240.300 ms  n1 lives in epoch 3
- 12250.300 ms  n2 lives in epoch 3
- 12250.300 ms  n4 lives in epoch 3
- 12320.000 ms  n3 lives in epoch 3
- 14300.000 ms  n3 suspects n1, score 2.09
- 14300.000 ms  n3 suspects n2, score 2.09
- 14300.000 ms  n3 suspects n4, score 2.09
- 15300.000 ms  n3 marks n1 down
- 15300.000 ms  n3 marks n2 down
- 15300.000 ms  n3 marks n4 down
+ 11840.000 ms  n1 has read its data from the other owners
+ 11840.000 ms  n2 has read its data from the other owners
+ 12520.600 ms  n4 has read its data from the other owners
+ 12740.300 ms  n1 lives in epoch 3
+ 12750.300 ms  n2 lives in epoch 3
+ 12750.300 ms  n4 lives in epoch 3
+ 12820.000 ms  n3 lives in epoch 3
+ 14800.000 ms  n3 suspects n1, score 2.09
+ 14800.000 ms  n3 suspects n2, score 2.09
+ 14800.000 ms  n3 suspects n4, score 2.09
+ 15800.000 ms  n3 marks n1 down
+ 15800.000 ms  n3 marks n2 down
+ 15800.000 ms  n3 marks n4 down
 lock4 belongs to n2, n1, n4
  17335.300 ms  n4 get lock4: ann (quorum, 2 of 3) after 65.000 ms
  17355.300 ms  n1 get lock4: ann (quorum, 2 of 3) after 20.000 ms

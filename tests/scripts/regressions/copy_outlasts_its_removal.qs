@@ -39,9 +39,9 @@ k0 belongs to n2, n4, n1
  17101.500 ms  n1 lives in epoch 2
  17101.700 ms  n2 lives in epoch 2
  17101.700 ms  n3 lives in epoch 2
- 19600.400 ms  n2 has read its data from the other owners
- 19600.400 ms  n3 has read its data from the other owners
- 20200.400 ms  n1 has read its data from the other owners
+ 19600.800 ms  n1 has read its data from the other owners
+ 19600.800 ms  n2 has read its data from the other owners
+ 19601.250 ms  n3 has read its data from the other owners
  33701.100 ms  n1 lives in epoch 3
  33701.300 ms  n2 lives in epoch 3
  33701.300 ms  n3 lives in epoch 3

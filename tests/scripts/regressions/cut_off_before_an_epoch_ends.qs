@@ -28,7 +28,7 @@ color belongs to n4, n2, n3
     12.950 ms  n5 lives in epoch 2
     13.150 ms  n6 hears n1 n2 n3 n4 n5
     13.350 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6
-  2014.500 ms  n6 has read its data from the other owners
+  2015.200 ms  n6 has read its data from the other owners
   2301.100 ms  n1 lives in epoch 3
   2301.300 ms  n2 lives in epoch 3
   2301.300 ms  n3 lives in epoch 3

@@ -28,19 +28,19 @@ expect n1 holds color red
   4301.450 ms  n2 lives in epoch 4
   4301.650 ms  n3 hears n1 n2
   4301.850 ms  n1 hears n3, n2 hears n3
-  6301.650 ms  n3 has read its data from the other owners
+  6302.050 ms  n3 has read its data from the other owners
   6501.100 ms  n1 lives in epoch 5
   6501.300 ms  n2 lives in epoch 5
   6501.300 ms  n3 lives in epoch 5
   8301.250 ms  n1 lives in epoch 6
   8301.450 ms  n2 lives in epoch 6
   8301.450 ms  n3 lives in epoch 6
- 10701.850 ms  n2 has read its data from the other owners
- 10702.300 ms  n1 has read its data from the other owners
- 10800.600 ms  n3 has read its data from the other owners
- 10901.100 ms  n1 lives in epoch 7
- 10901.300 ms  n2 lives in epoch 7
- 10901.300 ms  n3 lives in epoch 7
+ 10702.250 ms  n2 has read its data from the other owners
+ 10702.700 ms  n1 has read its data from the other owners
+ 10801.450 ms  n3 has read its data from the other owners
+ 11001.100 ms  n1 lives in epoch 7
+ 11001.300 ms  n2 lives in epoch 7
+ 11001.300 ms  n3 lives in epoch 7
  14300.450 ms  n2 suspects n1, score 2.00
  14301.250 ms  n3 suspects n1, score 2.00
  15300.450 ms  n2 marks n1 down

@@ -21,7 +21,7 @@ get n2 color level=all
      2.250 ms  n4 lives in epoch 2
      2.450 ms  n5 hears n1 n2 n3 n4
      2.650 ms  n1 hears n5, n2 hears n5, n3 hears n5, n4 hears n5
-  2002.450 ms  n5 has read its data from the other owners
+  2003.650 ms  n5 has read its data from the other owners
   2201.100 ms  n1 lives in epoch 3
   2201.300 ms  n2 lives in epoch 3
   2201.300 ms  n3 lives in epoch 3
@@ -42,9 +42,9 @@ get n2 color level=all
   9001.100 ms  n1 lives in epoch 4
   9001.300 ms  n2 lives in epoch 4
   9001.300 ms  n5 lives in epoch 4
- 11402.450 ms  n5 has read its data from the other owners
- 11402.650 ms  n2 has read its data from the other owners
- 11403.100 ms  n1 has read its data from the other owners
+ 11403.050 ms  n2 has read its data from the other owners
+ 11403.300 ms  n5 has read its data from the other owners
+ 11403.500 ms  n1 has read its data from the other owners
  11601.100 ms  n1 lives in epoch 5
  11601.300 ms  n2 lives in epoch 5
  11601.300 ms  n5 lives in epoch 5
@@ -53,15 +53,15 @@ get n2 color level=all
  13502.050 ms  n1 lives in epoch 6
  13502.250 ms  n2 lives in epoch 6
  13502.250 ms  n5 lives in epoch 6
- 16202.050 ms  n1 lives in epoch 7
- 16202.050 ms  n1 has read its data from the other owners
- 16202.250 ms  n2 lives in epoch 7
- 16202.250 ms  n2 has read its data from the other owners
- 16202.250 ms  n5 lives in epoch 7
- 16402.050 ms  n1 lives in epoch 8
- 16402.250 ms  n2 lives in epoch 8
- 16402.250 ms  n5 lives in epoch 8
- 16503.150 ms  n5 lives in epoch 9
- 16503.350 ms  n1 lives in epoch 9
- 16503.350 ms  n2 lives in epoch 9
+ 15802.050 ms  n1 lives in epoch 7
+ 15802.050 ms  n1 has read its data from the other owners
+ 15802.250 ms  n2 lives in epoch 7
+ 15802.250 ms  n2 has read its data from the other owners
+ 15802.250 ms  n5 lives in epoch 7
+ 16002.050 ms  n1 lives in epoch 8
+ 16002.250 ms  n2 lives in epoch 8
+ 16002.250 ms  n5 lives in epoch 8
+ 16303.150 ms  n5 lives in epoch 9
+ 16303.350 ms  n1 lives in epoch 9
+ 16303.350 ms  n2 lives in epoch 9
  19001.350 ms  n2 get color: red (all, 3 of 3) after 0.400 ms

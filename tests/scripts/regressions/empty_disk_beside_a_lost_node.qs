@@ -40,9 +40,9 @@ get n1 k4
 121003.500 ms  n2 lives in epoch 3
 121003.500 ms  n3 lives in epoch 3
 121003.500 ms  n4 lives in epoch 3
-124000.800 ms  n1 has read its data from the other owners
-124000.800 ms  n2 has read its data from the other owners
-124000.800 ms  n3 has read its data from the other owners
+124001.200 ms  n1 has read its data from the other owners
+124001.200 ms  n2 has read its data from the other owners
+124001.200 ms  n3 has read its data from the other owners
 125000.200 ms  n4 has read its data from the other owners
 126001.100 ms  n1 lives in epoch 4
 126001.300 ms  n2 lives in epoch 4

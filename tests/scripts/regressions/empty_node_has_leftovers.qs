@@ -50,17 +50,17 @@ n3 holds k: old (n1 at 2500.550 ms); record 5299
  47802.950 ms  n2 lives in epoch 4
  47802.950 ms  n3 lives in epoch 4
  47802.950 ms  n4 lives in epoch 4
- 50500.400 ms  n1 has read its data from the other owners
- 50500.400 ms  n2 has read its data from the other owners
- 50503.550 ms  n3 has read its data from the other owners
- 50701.100 ms  n1 lives in epoch 5
- 50701.300 ms  n2 lives in epoch 5
- 50701.300 ms  n3 lives in epoch 5
- 50800.400 ms  n4 lives in epoch 5
- 52700.000 ms  n4 suspects n3, score 2.10
- 52800.000 ms  n4 suspects n1, score 2.10
- 52800.000 ms  n4 suspects n2, score 2.10
- 53700.000 ms  n4 marks n3 down
- 53800.000 ms  n4 marks n1 down
- 53800.000 ms  n4 marks n2 down
+ 50104.200 ms  n3 has read its data from the other owners
+ 50301.200 ms  n1 has read its data from the other owners
+ 50301.200 ms  n2 has read its data from the other owners
+ 50501.100 ms  n1 lives in epoch 5
+ 50501.300 ms  n2 lives in epoch 5
+ 50501.300 ms  n3 lives in epoch 5
+ 50600.400 ms  n4 lives in epoch 5
+ 52500.000 ms  n4 suspects n3, score 2.10
+ 52600.000 ms  n4 suspects n1, score 2.10
+ 52600.000 ms  n4 suspects n2, score 2.10
+ 53500.000 ms  n4 marks n3 down
+ 53600.000 ms  n4 marks n1 down
+ 53600.000 ms  n4 marks n2 down
  67802.050 ms  n1 get k: nothing (all, 3 of 3) after 0.400 ms

@@ -26,9 +26,9 @@ get n1 k level=all
   6001.650 ms  n1 lives in epoch 2
   6001.850 ms  n2 lives in epoch 2
   6001.850 ms  n3 lives in epoch 2
-  8500.400 ms  n1 has read its data from the other owners
-  8500.400 ms  n2 has read its data from the other owners
-  8500.400 ms  n3 has read its data from the other owners
+  8500.800 ms  n1 has read its data from the other owners
+  8500.800 ms  n2 has read its data from the other owners
+  8501.250 ms  n3 has read its data from the other owners
  10700.000 ms  n1 suspects n2, score 2.10
  10700.000 ms  n3 suspects n2, score 2.10
  11700.000 ms  n1 marks n2 down
@@ -43,10 +43,10 @@ get n1 k level=all
  33651.650 ms  n1 lives in epoch 4
  33651.850 ms  n2 lives in epoch 4
  33651.850 ms  n3 lives in epoch 4
- 36100.400 ms  n1 has read its data from the other owners
- 36100.400 ms  n3 has read its data from the other owners
- 36300.600 ms  n2 has read its data from the other owners
- 36401.100 ms  n1 lives in epoch 5
- 36401.300 ms  n2 lives in epoch 5
- 36401.300 ms  n3 lives in epoch 5
+ 36100.800 ms  n1 has read its data from the other owners
+ 36100.800 ms  n3 has read its data from the other owners
+ 36550.550 ms  n2 has read its data from the other owners
+ 36801.100 ms  n1 lives in epoch 5
+ 36801.300 ms  n2 lives in epoch 5
+ 36801.300 ms  n3 lives in epoch 5
  43650.950 ms  n1 get k: v (all, 3 of 3) after 0.400 ms

@@ -26,7 +26,7 @@ get n1 k0 level=all
    301.850 ms  n3 lives in epoch 2
    302.050 ms  n4 hears n1 n2 n3
    302.250 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  2303.400 ms  n4 has read its data from the other owners
+  2303.300 ms  n4 has read its data from the other owners
   2501.100 ms  n1 lives in epoch 3
   2501.300 ms  n2 lives in epoch 3
   2501.300 ms  n4 lives in epoch 3

@@ -25,7 +25,7 @@ status n2
  15001.300 ms  n3 lives in epoch 2
  15001.300 ms  n4 lives in epoch 2
  15001.300 ms  n5 lives in epoch 2
- 17500.400 ms  n2 has read its data from the other owners
+ 17501.200 ms  n2 has read its data from the other owners
  45100.000 ms  n3 has read its data from the other owners
  45100.000 ms  n4 has read its data from the other owners
  45100.000 ms  n5 has read its data from the other owners

@@ -23,7 +23,7 @@ tick 10s
    301.300 ms  n3 lives in epoch 2
    301.500 ms  n4 hears n1 n2 n3
    301.700 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  2301.500 ms  n4 has read its data from the other owners
+  2302.300 ms  n4 has read its data from the other owners
   2501.100 ms  n1 lives in epoch 3
   2501.300 ms  n2 lives in epoch 3
   2501.300 ms  n3 lives in epoch 3
@@ -39,9 +39,9 @@ tick 10s
  11976.100 ms  n1 lives in epoch 4
  11976.300 ms  n2 lives in epoch 4
  11976.300 ms  n3 lives in epoch 4
- 14400.400 ms  n1 has read its data from the other owners
- 14400.400 ms  n2 has read its data from the other owners
- 14600.400 ms  n3 has read its data from the other owners
- 14801.100 ms  n1 lives in epoch 5
- 14801.300 ms  n2 lives in epoch 5
- 14801.300 ms  n3 lives in epoch 5
+ 14400.800 ms  n1 has read its data from the other owners
+ 14400.800 ms  n2 has read its data from the other owners
+ 14900.000 ms  n3 has read its data from the other owners
+ 15101.100 ms  n1 lives in epoch 5
+ 15101.300 ms  n2 lives in epoch 5
+ 15101.300 ms  n3 lives in epoch 5

@@ -49,25 +49,25 @@ get n1 k5
   6004.050 ms  n6 lives in epoch 2
   6004.050 ms  n7 lives in epoch 2
   6004.050 ms  n8 lives in epoch 2
-  8500.400 ms  n5 has read its data from the other owners
-  8500.400 ms  n6 has read its data from the other owners
-  8500.400 ms  n7 has read its data from the other owners
-  8500.400 ms  n8 has read its data from the other owners
-  8700.400 ms  n1 has read its data from the other owners
-  8801.100 ms  n1 lives in epoch 3
-  8801.300 ms  n5 lives in epoch 3
-  8801.300 ms  n6 lives in epoch 3
-  8801.300 ms  n7 lives in epoch 3
-  8801.300 ms  n8 lives in epoch 3
-  8900.400 ms  n4 lives in epoch 3
- 10900.000 ms  n4 suspects n1, score 2.10
- 10900.000 ms  n4 suspects n5, score 2.10
- 10900.000 ms  n4 suspects n6, score 2.10
- 10900.000 ms  n4 suspects n7, score 2.10
- 10900.000 ms  n4 suspects n8, score 2.10
- 11900.000 ms  n4 marks n1 down
- 11900.000 ms  n4 marks n5 down
- 11900.000 ms  n4 marks n6 down
- 11900.000 ms  n4 marks n7 down
- 11900.000 ms  n4 marks n8 down
+  8702.000 ms  n1 has read its data from the other owners
+  9801.600 ms  n5 has read its data from the other owners
+  9801.600 ms  n6 has read its data from the other owners
+  9801.600 ms  n8 has read its data from the other owners
+  9801.600 ms  n7 has read its data from the other owners
+ 10101.100 ms  n1 lives in epoch 3
+ 10101.300 ms  n5 lives in epoch 3
+ 10101.300 ms  n6 lives in epoch 3
+ 10101.300 ms  n7 lives in epoch 3
+ 10101.300 ms  n8 lives in epoch 3
+ 10200.400 ms  n4 lives in epoch 3
+ 12200.000 ms  n4 suspects n1, score 2.10
+ 12200.000 ms  n4 suspects n5, score 2.10
+ 12200.000 ms  n4 suspects n6, score 2.10
+ 12200.000 ms  n4 suspects n7, score 2.10
+ 12200.000 ms  n4 suspects n8, score 2.10
+ 13200.000 ms  n4 marks n1 down
+ 13200.000 ms  n4 marks n5 down
+ 13200.000 ms  n4 marks n6 down
+ 13200.000 ms  n4 marks n7 down
+ 13200.000 ms  n4 marks n8 down
  26003.150 ms  n1 get k5: x (quorum, 2 of 3) after 0.400 ms

@@ -18,17 +18,17 @@ k belongs to n4, n1, n2
   4001.450 ms  n2 lives in epoch 2
   4001.450 ms  n3 lives in epoch 2
   4001.450 ms  n4 lives in epoch 2
-  8300.400 ms  n1 has read its data from the other owners
-  8300.400 ms  n2 has read its data from the other owners
-  9900.850 ms  n3 has read its data from the other owners
- 10201.100 ms  n1 lives in epoch 3
- 10201.300 ms  n2 lives in epoch 3
- 10201.300 ms  n3 lives in epoch 3
- 10300.400 ms  n4 lives in epoch 3
- 12300.000 ms  n4 suspects n1, score 2.10
- 12300.000 ms  n4 suspects n2, score 2.10
- 12300.000 ms  n4 suspects n3, score 2.10
- 13300.000 ms  n4 marks n1 down
- 13300.000 ms  n4 marks n2 down
- 13300.000 ms  n4 marks n3 down
+  8101.200 ms  n1 has read its data from the other owners
+  8101.200 ms  n2 has read its data from the other owners
+  9701.650 ms  n3 has read its data from the other owners
+  9901.100 ms  n1 lives in epoch 3
+  9901.300 ms  n2 lives in epoch 3
+  9901.300 ms  n3 lives in epoch 3
+ 10000.400 ms  n4 lives in epoch 3
+ 12000.000 ms  n4 suspects n1, score 2.10
+ 12000.000 ms  n4 suspects n2, score 2.10
+ 12000.000 ms  n4 suspects n3, score 2.10
+ 13000.000 ms  n4 marks n1 down
+ 13000.000 ms  n4 marks n2 down
+ 13000.000 ms  n4 marks n3 down
  34001.100 ms  n1 get k: only (all, 3 of 3) after 0.950 ms

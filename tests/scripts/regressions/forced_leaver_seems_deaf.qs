@@ -43,23 +43,23 @@ k2 belongs to n2, n4, n5
   9001.850 ms  n4 lives in epoch 2
  11200.000 ms  n4 suspects n1, score 2.10
  11200.000 ms  n4 suspects n3, score 2.10
- 11700.600 ms  n2 has read its data from the other owners
+ 11501.400 ms  n2 has read its data from the other owners
  12200.000 ms  n4 marks n1 down
  12200.000 ms  n4 marks n3 down
  12300.200 ms  n1 learns that n4 does not hear it
  12300.200 ms  n3 learns that n4 does not hear it
  13200.200 ms  n4 hears n1 n3
  13200.400 ms  n1 hears n4, n3 hears n4
- 13700.850 ms  n1 has read its data from the other owners
- 13700.850 ms  n3 has read its data from the other owners
- 13901.100 ms  n1 lives in epoch 3
- 13901.300 ms  n2 lives in epoch 3
- 13901.300 ms  n3 lives in epoch 3
- 14000.400 ms  n4 lives in epoch 3
- 16000.000 ms  n4 suspects n1, score 2.10
- 16000.000 ms  n4 suspects n2, score 2.10
- 16000.000 ms  n4 suspects n3, score 2.10
- 17000.000 ms  n4 marks n1 down
- 17000.000 ms  n4 marks n2 down
- 17000.000 ms  n4 marks n3 down
+ 14000.850 ms  n1 has read its data from the other owners
+ 14000.850 ms  n3 has read its data from the other owners
+ 14201.100 ms  n1 lives in epoch 3
+ 14201.300 ms  n2 lives in epoch 3
+ 14201.300 ms  n3 lives in epoch 3
+ 14300.400 ms  n4 lives in epoch 3
+ 16300.000 ms  n4 suspects n1, score 2.10
+ 16300.000 ms  n4 suspects n2, score 2.10
+ 16300.000 ms  n4 suspects n3, score 2.10
+ 17300.000 ms  n4 marks n1 down
+ 17300.000 ms  n4 marks n2 down
+ 17300.000 ms  n4 marks n3 down
  43101.500 ms  n1 get k2: acked (all, 3 of 3) after 0.950 ms

@@ -13,7 +13,7 @@ k2 belongs to n2
   1001.650 ms  n1 lives in epoch 2
   1001.850 ms  n2 lives in epoch 2
   1001.850 ms  n3 lives in epoch 2
- 31500.850 ms  n1 has read its data from the other owners
+ 31501.250 ms  n1 has read its data from the other owners
  32001.100 ms  n1 lives in epoch 3
  33000.400 ms  n2 lives in epoch 3
  33000.400 ms  n3 lives in epoch 3

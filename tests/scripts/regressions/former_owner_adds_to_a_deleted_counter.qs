@@ -27,7 +27,7 @@ get n4 k0 level=all
   3002.400 ms  n3 lives in epoch 2
   3002.600 ms  n4 hears n1 n2 n3
   3002.800 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  5003.950 ms  n4 has read its data from the other owners
+  5003.850 ms  n4 has read its data from the other owners
   7001.100 ms  n1 lives in epoch 3
   7001.300 ms  n2 lives in epoch 3
   7001.300 ms  n4 lives in epoch 3

@@ -54,7 +54,7 @@ get n1 k0 level=all
   3002.400 ms  n3 lives in epoch 2
   3002.600 ms  n4 hears n1 n2 n3
   3002.800 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  5003.950 ms  n4 has read its data from the other owners
+  5003.850 ms  n4 has read its data from the other owners
   7001.100 ms  n1 lives in epoch 3
   7001.300 ms  n2 lives in epoch 3
   7001.300 ms  n4 lives in epoch 3
@@ -81,17 +81,17 @@ n2 holds k0: nothing
 12026203.350 ms  n3 lives in epoch 4
 12026203.350 ms  n4 lives in epoch 4
 12026515.000 ms  n3 add k0 1: unknown after 1312.950 ms: too many replicas refused: 0 of 2 answered; the owner that took it may have given the key away meanwhile
-12028852.450 ms  n3 has read its data from the other owners
-12028900.400 ms  n1 has read its data from the other owners
-12028900.400 ms  n2 has read its data from the other owners
-12030001.100 ms  n1 lives in epoch 5
-12030001.300 ms  n2 lives in epoch 5
-12030001.300 ms  n3 lives in epoch 5
-12030002.600 ms  n4 lives in epoch 5
-12031102.200 ms  n4 suspects n3, score 2.05
-12032002.200 ms  n4 suspects n1, score 2.00
-12032002.200 ms  n4 suspects n2, score 2.00
-12032102.200 ms  n4 marks n3 down
-12033002.200 ms  n4 marks n1 down
-12033002.200 ms  n4 marks n2 down
+12028653.250 ms  n3 has read its data from the other owners
+12028653.650 ms  n2 has read its data from the other owners
+12028653.900 ms  n1 has read its data from the other owners
+12029001.100 ms  n1 lives in epoch 5
+12029001.300 ms  n2 lives in epoch 5
+12029001.300 ms  n3 lives in epoch 5
+12029002.600 ms  n4 lives in epoch 5
+12030102.200 ms  n4 suspects n3, score 2.05
+12031002.200 ms  n4 suspects n1, score 2.00
+12031002.200 ms  n4 suspects n2, score 2.00
+12031102.200 ms  n4 marks n3 down
+12032002.200 ms  n4 marks n1 down
+12032002.200 ms  n4 marks n2 down
 12046602.450 ms  n1 get k0: nothing (all, 3 of 3) after 0.400 ms

@@ -47,10 +47,10 @@ status n1
   7001.300 ms  n2 lives in epoch 2
   7001.300 ms  n3 lives in epoch 2
   7001.300 ms  n4 lives in epoch 2
-  9700.400 ms  n1 has read its data from the other owners
-  9700.400 ms  n2 has read its data from the other owners
-  9700.400 ms  n4 has read its data from the other owners
-  9700.400 ms  n3 has read its data from the other owners
+  9501.200 ms  n1 has read its data from the other owners
+  9501.200 ms  n2 has read its data from the other owners
+  9501.200 ms  n4 has read its data from the other owners
+  9501.200 ms  n3 has read its data from the other owners
  10001.100 ms  n1 lives in epoch 3
  10001.300 ms  n2 lives in epoch 3
  10001.300 ms  n3 lives in epoch 3

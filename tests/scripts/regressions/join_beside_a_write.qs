@@ -27,7 +27,7 @@ get n4 k11
   2101.310 ms  n2 learns that n4 does not hear it
   3000.010 ms  n4 hears n2
   3000.210 ms  n2 hears n4
-  4002.410 ms  n4 has read its data from the other owners
+  4002.760 ms  n4 has read its data from the other owners
   4201.100 ms  n1 lives in epoch 3
   4201.300 ms  n2 lives in epoch 3
   4201.300 ms  n3 lives in epoch 3

@@ -138,14 +138,14 @@ status n4
   4200.400 ms  n2 put k34 red: done (quorum, 2 of 3) after 140.400 ms
   4300.400 ms  n3 put k35 red: done (quorum, 2 of 3) after 150.400 ms
   4400.400 ms  n1 put k36 red: done (quorum, 2 of 3) after 160.400 ms
-  4490.200 ms  n4 has read its data from the other owners
   4500.200 ms  n2 put k37 red: done (quorum, 2 of 3) after 170.200 ms
   4600.400 ms  n3 put k38 red: done (quorum, 2 of 3) after 180.400 ms
+  4690.200 ms  n4 has read its data from the other owners
   4700.400 ms  n1 put k39 red: done (quorum, 2 of 3) after 190.400 ms
-  4800.200 ms  n2 put k40 red: done (quorum, 2 of 3) after 200.200 ms
   4800.400 ms  n3 put k41 red: done (quorum, 2 of 3) after 110.400 ms
+  4800.400 ms  n2 put k40 red: done (quorum, 2 of 3) after 200.400 ms
   4900.400 ms  n1 put k42 red: done (quorum, 2 of 3) after 120.400 ms
   5000.200 ms  n2 put k43 red: done (quorum, 2 of 3) after 130.200 ms
 n4 runs, ready, epoch 2; sees n1 up, n2 up, n3 up
 n4 waits for saves 1
-n4 counts unchanged 10
+n4 counts unchanged 4

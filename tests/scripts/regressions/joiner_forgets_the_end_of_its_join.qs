@@ -21,7 +21,7 @@ get n4 k0
    301.300 ms  n3 lives in epoch 2
    301.500 ms  n4 hears n1 n2 n3
    301.700 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  2301.500 ms  n4 has read its data from the other owners
+  2302.300 ms  n4 has read its data from the other owners
   2501.100 ms  n1 lives in epoch 3
   2501.300 ms  n4 lives in epoch 3
   4500.000 ms  n2 suspects n4, score 2.10

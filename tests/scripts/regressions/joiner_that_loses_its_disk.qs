@@ -23,7 +23,7 @@ get n4 a
   1001.850 ms  n3 lives in epoch 2
   1002.050 ms  n4 hears n1 n2 n3
   1002.250 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  3002.950 ms  n4 has read its data from the other owners
+  3003.300 ms  n4 has read its data from the other owners
   3190.950 ms  n4 hears n3
   3191.150 ms  n3 hears n4
   3201.100 ms  n1 lives in epoch 3

@@ -77,25 +77,25 @@ add n2 s2 4
   6801.400 ms  n3 lives in epoch 3
   6801.400 ms  n4 lives in epoch 3
   6801.400 ms  n5 lives in epoch 3
-  8501.250 ms  n4 lives in epoch 4
-  8501.450 ms  n1 lives in epoch 4
-  8501.450 ms  n2 lives in epoch 4
-  8501.450 ms  n3 lives in epoch 4
-  8501.450 ms  n5 lives in epoch 4
-  8602.100 ms  n4 lives in epoch 5
-  8602.100 ms  n4 has read its data from the other owners
-  8602.300 ms  n1 lives in epoch 5
-  8602.300 ms  n2 lives in epoch 5
-  8602.300 ms  n2 has read its data from the other owners
-  8602.300 ms  n3 lives in epoch 5
-  8602.300 ms  n3 has read its data from the other owners
-  8602.300 ms  n5 lives in epoch 5
-  8602.300 ms  n5 has read its data from the other owners
-  8801.100 ms  n1 lives in epoch 6
-  8801.300 ms  n2 lives in epoch 6
-  8801.300 ms  n3 lives in epoch 6
-  8801.300 ms  n4 lives in epoch 6
-  8801.300 ms  n5 lives in epoch 6
+  8602.600 ms  n3 lives in epoch 4
+  8602.800 ms  n1 lives in epoch 4
+  8602.800 ms  n2 lives in epoch 4
+  8602.800 ms  n4 lives in epoch 4
+  8602.800 ms  n5 lives in epoch 4
+  8702.100 ms  n4 lives in epoch 5
+  8702.100 ms  n4 has read its data from the other owners
+  8702.300 ms  n1 lives in epoch 5
+  8702.300 ms  n2 lives in epoch 5
+  8702.300 ms  n2 has read its data from the other owners
+  8702.300 ms  n3 lives in epoch 5
+  8702.300 ms  n3 has read its data from the other owners
+  8702.300 ms  n5 lives in epoch 5
+  8702.300 ms  n5 has read its data from the other owners
+  8901.100 ms  n1 lives in epoch 6
+  8901.300 ms  n2 lives in epoch 6
+  8901.300 ms  n3 lives in epoch 6
+  8901.300 ms  n4 lives in epoch 6
+  8901.300 ms  n5 lives in epoch 6
   9001.100 ms  n5 lives in epoch 7
   9001.300 ms  n1 lives in epoch 7
   9001.300 ms  n2 lives in epoch 7

@@ -17,17 +17,17 @@ expect n1 holds apple red
   5501.450 ms  n2 lives in epoch 2
   5501.450 ms  n3 lives in epoch 2
   5501.450 ms  n4 lives in epoch 2
- 11600.400 ms  n1 has read its data from the other owners
- 11600.400 ms  n2 has read its data from the other owners
- 15600.850 ms  n4 has read its data from the other owners
- 15801.100 ms  n1 lives in epoch 3
- 15801.300 ms  n2 lives in epoch 3
- 15801.300 ms  n4 lives in epoch 3
- 15900.400 ms  n3 lives in epoch 3
- 17900.000 ms  n3 suspects n1, score 2.10
- 17900.000 ms  n3 suspects n2, score 2.10
- 17900.000 ms  n3 suspects n4, score 2.10
- 18900.000 ms  n3 marks n1 down
- 18900.000 ms  n3 marks n2 down
- 18900.000 ms  n3 marks n4 down
+ 12000.800 ms  n1 has read its data from the other owners
+ 12000.800 ms  n2 has read its data from the other owners
+ 16001.250 ms  n4 has read its data from the other owners
+ 16201.100 ms  n1 lives in epoch 3
+ 16201.300 ms  n2 lives in epoch 3
+ 16201.300 ms  n4 lives in epoch 3
+ 16300.400 ms  n3 lives in epoch 3
+ 18300.000 ms  n3 suspects n1, score 2.10
+ 18300.000 ms  n3 suspects n2, score 2.10
+ 18300.000 ms  n3 suspects n4, score 2.10
+ 19300.000 ms  n3 marks n1 down
+ 19300.000 ms  n3 marks n2 down
+ 19300.000 ms  n3 marks n4 down
  65501.100 ms  n1 get apple: red (all, 3 of 3) after 0.950 ms

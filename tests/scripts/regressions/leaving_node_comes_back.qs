@@ -34,17 +34,17 @@ expect n1 holds apple red
   4700.400 ms  n1 hears n3, n2 hears n3
   4700.400 ms  n3 lives in epoch 2
   4700.400 ms  n3 hears n1 n2 n4, n4 hears n3
-  7800.850 ms  n4 has read its data from the other owners
-  8200.400 ms  n1 has read its data from the other owners
-  8400.400 ms  n2 has read its data from the other owners
-  8701.100 ms  n1 lives in epoch 3
-  8701.300 ms  n2 lives in epoch 3
-  8701.300 ms  n4 lives in epoch 3
-  8800.400 ms  n3 lives in epoch 3
- 10800.000 ms  n3 suspects n1, score 2.10
- 10800.000 ms  n3 suspects n2, score 2.10
- 10800.000 ms  n3 suspects n4, score 2.10
- 11800.000 ms  n3 marks n1 down
- 11800.000 ms  n3 marks n2 down
- 11800.000 ms  n3 marks n4 down
+  7600.800 ms  n1 has read its data from the other owners
+  7600.800 ms  n2 has read its data from the other owners
+  8201.250 ms  n4 has read its data from the other owners
+  8501.100 ms  n1 lives in epoch 3
+  8501.300 ms  n2 lives in epoch 3
+  8501.300 ms  n4 lives in epoch 3
+  8600.400 ms  n3 lives in epoch 3
+ 10600.000 ms  n3 suspects n1, score 2.10
+ 10600.000 ms  n3 suspects n2, score 2.10
+ 10600.000 ms  n3 suspects n4, score 2.10
+ 11600.000 ms  n3 marks n1 down
+ 11600.000 ms  n3 marks n2 down
+ 11600.000 ms  n3 marks n4 down
  25600.550 ms  n1 get apple: red (all, 3 of 3) after 0.400 ms

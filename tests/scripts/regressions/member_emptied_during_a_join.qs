@@ -29,5 +29,5 @@ status n3
    700.200 ms  n3 hears n1
    700.400 ms  n1 hears n3
   1600.550 ms  n3 marks n2 down
-  3502.050 ms  n4 has read its data from the other owners
+  2800.600 ms  n4 has read its data from the other owners
 n3 runs, not ready, epoch 2; sees n1 up, n2 down, n4 up

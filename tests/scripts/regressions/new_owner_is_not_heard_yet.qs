@@ -21,7 +21,7 @@ tick 6s
   5201.200 ms  n4 hears n2
   5230.550 ms  n2 put k2 v: done (all, 3 of 3) after 229.550 ms
   5345.400 ms  n2 get k0: nothing (all, 3 of 3) after 344.400 ms
-  7001.500 ms  n4 has read its data from the other owners
+  7002.300 ms  n4 has read its data from the other owners
   7201.100 ms  n1 lives in epoch 3
   7201.300 ms  n2 lives in epoch 3
   7201.300 ms  n3 lives in epoch 3

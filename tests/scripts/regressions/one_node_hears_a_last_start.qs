@@ -33,10 +33,10 @@ status n2
  45038.134 ms  n2 lives in epoch 2
  45038.134 ms  n3 lives in epoch 2
  45038.134 ms  n4 lives in epoch 2
- 47700.400 ms  n1 has read its data from the other owners
- 47700.400 ms  n2 has read its data from the other owners
- 47700.400 ms  n4 has read its data from the other owners
- 47700.400 ms  n3 has read its data from the other owners
+ 47501.200 ms  n1 has read its data from the other owners
+ 47501.200 ms  n2 has read its data from the other owners
+ 47501.200 ms  n4 has read its data from the other owners
+ 47501.200 ms  n3 has read its data from the other owners
  48037.934 ms  n1 lives in epoch 3
  48038.134 ms  n2 lives in epoch 3
  48038.134 ms  n3 lives in epoch 3

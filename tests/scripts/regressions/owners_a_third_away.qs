@@ -37,12 +37,11 @@ status n1
    450.000 ms  n4 learns that n5 does not hear it
    700.000 ms  all nodes hear each other
   5700.000 ms  n1 get x: nothing (quorum, 2 of 3) after 700.000 ms
-  7705.000 ms  n1 put x v1: unknown after 2005.000 ms: timed out: 1 of 2 replicas answered
- 11405.000 ms  n1 get x: v1 (quorum, 2 of 3) after 700.000 ms
- 12805.150 ms  n1 put x v2: done (quorum, 2 of 3) after 1400.150 ms
- 16505.150 ms  n1 get x: v2 (quorum, 2 of 3) after 700.000 ms
- 17905.300 ms  n1 put x v3: done (quorum, 2 of 3) after 1400.150 ms
- 21605.300 ms  n1 get x: v3 (quorum, 2 of 3) after 700.000 ms
- 23005.450 ms  n1 put x v4: done (quorum, 2 of 3) after 1400.150 ms
+  7100.150 ms  n1 put x v1: done (quorum, 2 of 3) after 1400.150 ms
+ 10800.150 ms  n1 get x: v1 (quorum, 2 of 3) after 700.000 ms
+ 12200.300 ms  n1 put x v2: done (quorum, 2 of 3) after 1400.150 ms
+ 15900.300 ms  n1 get x: v2 (quorum, 2 of 3) after 700.000 ms
+ 17300.450 ms  n1 put x v3: done (quorum, 2 of 3) after 1400.150 ms
+ 21000.450 ms  n1 get x: v3 (quorum, 2 of 3) after 700.000 ms
+ 22400.600 ms  n1 put x v4: done (quorum, 2 of 3) after 1400.150 ms
 n1 runs, ready, epoch 1; sees n2 up, n3 up, n4 up, n5 up
-n1 counts hedges 8, read repairs 1, repair merges 3, hints 2, hints done 2, late answers 10

@@ -154,56 +154,56 @@ get n3 v level=all
  29100.400 ms  n1 lives in epoch 2
  29100.400 ms  n7 lives in epoch 2
  29100.400 ms  n8 lives in epoch 2
- 31600.400 ms  n1 has read its data from the other owners
- 31600.400 ms  n7 has read its data from the other owners
- 31600.400 ms  n8 has read its data from the other owners
- 31800.400 ms  n3 has read its data from the other owners
- 31800.400 ms  n4 has read its data from the other owners
- 32000.400 ms  n6 has read its data from the other owners
- 32301.100 ms  n1 lives in epoch 3
- 32301.300 ms  n3 lives in epoch 3
- 32301.300 ms  n4 lives in epoch 3
- 32301.300 ms  n6 lives in epoch 3
- 32301.300 ms  n7 lives in epoch 3
- 32301.300 ms  n8 lives in epoch 3
- 32400.400 ms  n2 lives in epoch 3
- 32400.400 ms  n5 lives in epoch 3
- 32400.400 ms  n9 lives in epoch 3
- 34400.000 ms  n2 suspects n1, score 2.10
- 34400.000 ms  n2 suspects n3, score 2.10
- 34400.000 ms  n2 suspects n4, score 2.10
- 34400.000 ms  n2 suspects n6, score 2.10
- 34400.000 ms  n2 suspects n7, score 2.10
- 34400.000 ms  n2 suspects n8, score 2.10
- 34400.000 ms  n5 suspects n1, score 2.10
- 34400.000 ms  n5 suspects n3, score 2.10
- 34400.000 ms  n5 suspects n4, score 2.10
- 34400.000 ms  n5 suspects n6, score 2.10
- 34400.000 ms  n5 suspects n7, score 2.10
- 34400.000 ms  n5 suspects n8, score 2.10
- 34400.000 ms  n9 suspects n1, score 2.10
- 34400.000 ms  n9 suspects n3, score 2.10
- 34400.000 ms  n9 suspects n4, score 2.10
- 34400.000 ms  n9 suspects n6, score 2.10
- 34400.000 ms  n9 suspects n7, score 2.10
- 34400.000 ms  n9 suspects n8, score 2.10
- 35400.000 ms  n2 marks n1 down
- 35400.000 ms  n2 marks n3 down
- 35400.000 ms  n2 marks n4 down
- 35400.000 ms  n2 marks n6 down
- 35400.000 ms  n2 marks n7 down
- 35400.000 ms  n2 marks n8 down
- 35400.000 ms  n5 marks n1 down
- 35400.000 ms  n5 marks n3 down
- 35400.000 ms  n5 marks n4 down
- 35400.000 ms  n5 marks n6 down
- 35400.000 ms  n5 marks n7 down
- 35400.000 ms  n5 marks n8 down
- 35400.000 ms  n9 marks n1 down
- 35400.000 ms  n9 marks n3 down
- 35400.000 ms  n9 marks n4 down
- 35400.000 ms  n9 marks n6 down
- 35400.000 ms  n9 marks n7 down
- 35400.000 ms  n9 marks n8 down
+ 31601.200 ms  n1 has read its data from the other owners
+ 31603.200 ms  n7 has read its data from the other owners
+ 31603.200 ms  n8 has read its data from the other owners
+ 31700.400 ms  n3 has read its data from the other owners
+ 31700.400 ms  n4 has read its data from the other owners
+ 31700.400 ms  n6 has read its data from the other owners
+ 31901.100 ms  n1 lives in epoch 3
+ 31901.300 ms  n3 lives in epoch 3
+ 31901.300 ms  n4 lives in epoch 3
+ 31901.300 ms  n6 lives in epoch 3
+ 31901.300 ms  n7 lives in epoch 3
+ 31901.300 ms  n8 lives in epoch 3
+ 32000.400 ms  n2 lives in epoch 3
+ 32000.400 ms  n5 lives in epoch 3
+ 32000.400 ms  n9 lives in epoch 3
+ 34000.000 ms  n2 suspects n1, score 2.10
+ 34000.000 ms  n2 suspects n3, score 2.10
+ 34000.000 ms  n2 suspects n4, score 2.10
+ 34000.000 ms  n2 suspects n6, score 2.10
+ 34000.000 ms  n2 suspects n7, score 2.10
+ 34000.000 ms  n2 suspects n8, score 2.10
+ 34000.000 ms  n5 suspects n1, score 2.10
+ 34000.000 ms  n5 suspects n3, score 2.10
+ 34000.000 ms  n5 suspects n4, score 2.10
+ 34000.000 ms  n5 suspects n6, score 2.10
+ 34000.000 ms  n5 suspects n7, score 2.10
+ 34000.000 ms  n5 suspects n8, score 2.10
+ 34000.000 ms  n9 suspects n1, score 2.10
+ 34000.000 ms  n9 suspects n3, score 2.10
+ 34000.000 ms  n9 suspects n4, score 2.10
+ 34000.000 ms  n9 suspects n6, score 2.10
+ 34000.000 ms  n9 suspects n7, score 2.10
+ 34000.000 ms  n9 suspects n8, score 2.10
+ 35000.000 ms  n2 marks n1 down
+ 35000.000 ms  n2 marks n3 down
+ 35000.000 ms  n2 marks n4 down
+ 35000.000 ms  n2 marks n6 down
+ 35000.000 ms  n2 marks n7 down
+ 35000.000 ms  n2 marks n8 down
+ 35000.000 ms  n5 marks n1 down
+ 35000.000 ms  n5 marks n3 down
+ 35000.000 ms  n5 marks n4 down
+ 35000.000 ms  n5 marks n6 down
+ 35000.000 ms  n5 marks n7 down
+ 35000.000 ms  n5 marks n8 down
+ 35000.000 ms  n9 marks n1 down
+ 35000.000 ms  n9 marks n3 down
+ 35000.000 ms  n9 marks n4 down
+ 35000.000 ms  n9 marks n6 down
+ 35000.000 ms  n9 marks n7 down
+ 35000.000 ms  n9 marks n8 down
 v belongs to n4, n3, n6
  59002.050 ms  n3 get v: new (all, 3 of 3) after 0.400 ms

@@ -14,16 +14,16 @@ tick 60s
  18802.200 ms  n2 lives in epoch 2
  18802.200 ms  n3 lives in epoch 2
  18802.200 ms  n4 lives in epoch 2
- 39500.400 ms  n2 has read its data from the other owners
- 39500.400 ms  n3 has read its data from the other owners
- 48800.400 ms  n1 has read its data from the other owners
- 52200.800 ms  n1 lives in epoch 3
- 52201.000 ms  n2 lives in epoch 3
- 52201.000 ms  n3 lives in epoch 3
- 52300.400 ms  n4 lives in epoch 3
- 54300.000 ms  n4 suspects n1, score 2.10
- 54300.000 ms  n4 suspects n2, score 2.10
- 54300.000 ms  n4 suspects n3, score 2.10
- 55300.000 ms  n4 marks n1 down
- 55300.000 ms  n4 marks n2 down
- 55300.000 ms  n4 marks n3 down
+ 39301.200 ms  n2 has read its data from the other owners
+ 39301.200 ms  n3 has read its data from the other owners
+ 42601.200 ms  n1 has read its data from the other owners
+ 46000.800 ms  n1 lives in epoch 3
+ 46001.000 ms  n2 lives in epoch 3
+ 46001.000 ms  n3 lives in epoch 3
+ 46100.400 ms  n4 lives in epoch 3
+ 48100.000 ms  n4 suspects n1, score 2.10
+ 48100.000 ms  n4 suspects n2, score 2.10
+ 48100.000 ms  n4 suspects n3, score 2.10
+ 49100.000 ms  n4 marks n1 down
+ 49100.000 ms  n4 marks n2 down
+ 49100.000 ms  n4 marks n3 down

@@ -35,10 +35,10 @@ status n1
   4522.650 ms  n3 lives in epoch 2
   4522.650 ms  n4 lives in epoch 2
   4522.650 ms  n5 lives in epoch 2
-  7000.400 ms  n4 has read its data from the other owners
-  7000.600 ms  n1 has read its data from the other owners
-  7000.600 ms  n2 has read its data from the other owners
-  7000.600 ms  n3 has read its data from the other owners
+  7001.600 ms  n4 has read its data from the other owners
+  7001.800 ms  n1 has read its data from the other owners
+  7001.800 ms  n3 has read its data from the other owners
+  7002.250 ms  n2 has read its data from the other owners
   7122.050 ms  n1 lives in epoch 3
   7122.250 ms  n2 lives in epoch 3
   7122.250 ms  n3 lives in epoch 3

@@ -28,7 +28,7 @@ get n1 k2
     12.400 ms  n5 lives in epoch 2
     12.600 ms  n6 hears n1 n2 n3 n4 n5
     12.800 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6
-  2013.950 ms  n6 has read its data from the other owners
+  2014.650 ms  n6 has read its data from the other owners
   2161.900 ms  n3 put k2 new: unknown after 0.800 ms: the connection to the coordinator is down
   2176.100 ms  n1 get k2: new (quorum, 2 of 3) after 14.200 ms
   2301.100 ms  n1 lives in epoch 3

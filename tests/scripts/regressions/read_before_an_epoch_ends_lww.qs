@@ -25,7 +25,7 @@ get n6 k2
     11.850 ms  n5 lives in epoch 2
     12.050 ms  n6 hears n1 n2 n3 n4 n5
     12.250 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6
-  2013.400 ms  n6 has read its data from the other owners
+  2014.100 ms  n6 has read its data from the other owners
   2161.050 ms  n3 put k2 new: unknown after 0.500 ms: the connection to the coordinator is down
   2162.000 ms  n5 get k2: new (quorum, 2 of 3) after 0.950 ms
   2301.100 ms  n1 lives in epoch 3

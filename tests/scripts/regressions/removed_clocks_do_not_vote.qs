@@ -154,12 +154,12 @@ expect n2 holds k taken
  44001.300 ms  n2 lives in epoch 2
  44001.300 ms  n3 lives in epoch 2
  44001.300 ms  n4 lives in epoch 2
- 46700.400 ms  n2 has read its data from the other owners
- 46700.400 ms  n3 has read its data from the other owners
- 46700.400 ms  n4 has read its data from the other owners
- 46700.400 ms  n1 has read its data from the other owners
- 47001.100 ms  n1 lives in epoch 3
- 47001.300 ms  n2 lives in epoch 3
- 47001.300 ms  n3 lives in epoch 3
- 47001.300 ms  n4 lives in epoch 3
+ 46501.200 ms  n2 has read its data from the other owners
+ 46501.200 ms  n3 has read its data from the other owners
+ 46501.200 ms  n4 has read its data from the other owners
+ 46501.200 ms  n1 has read its data from the other owners
+ 46701.100 ms  n1 lives in epoch 3
+ 46701.300 ms  n2 lives in epoch 3
+ 46701.300 ms  n3 lives in epoch 3
+ 46701.300 ms  n4 lives in epoch 3
 104000.550 ms  n2 put k taken: done (all, 3 of 3) after 0.550 ms

@@ -20,26 +20,26 @@ expect n2 holds k new
   5001.300 ms  n3 lives in epoch 2
   5001.300 ms  n4 lives in epoch 2
   5001.300 ms  n5 lives in epoch 2
-  7700.400 ms  n1 has read its data from the other owners
-  7700.400 ms  n2 has read its data from the other owners
-  7700.400 ms  n3 has read its data from the other owners
-  7901.100 ms  n1 lives in epoch 3
-  7901.300 ms  n2 lives in epoch 3
-  7901.300 ms  n3 lives in epoch 3
-  8000.400 ms  n4 lives in epoch 3
-  8000.400 ms  n5 lives in epoch 3
- 10000.000 ms  n4 suspects n1, score 2.10
- 10000.000 ms  n4 suspects n2, score 2.10
- 10000.000 ms  n4 suspects n3, score 2.10
- 10000.000 ms  n5 suspects n1, score 2.10
- 10000.000 ms  n5 suspects n2, score 2.10
- 10000.000 ms  n5 suspects n3, score 2.10
- 11000.000 ms  n4 marks n1 down
- 11000.000 ms  n4 marks n2 down
- 11000.000 ms  n4 marks n3 down
- 11000.000 ms  n5 marks n1 down
- 11000.000 ms  n5 marks n2 down
- 11000.000 ms  n5 marks n3 down
+  7501.600 ms  n1 has read its data from the other owners
+  7501.600 ms  n2 has read its data from the other owners
+  7501.600 ms  n3 has read its data from the other owners
+  7701.100 ms  n1 lives in epoch 3
+  7701.300 ms  n2 lives in epoch 3
+  7701.300 ms  n3 lives in epoch 3
+  7800.400 ms  n4 lives in epoch 3
+  7800.400 ms  n5 lives in epoch 3
+  9800.000 ms  n4 suspects n1, score 2.10
+  9800.000 ms  n4 suspects n2, score 2.10
+  9800.000 ms  n4 suspects n3, score 2.10
+  9800.000 ms  n5 suspects n1, score 2.10
+  9800.000 ms  n5 suspects n2, score 2.10
+  9800.000 ms  n5 suspects n3, score 2.10
+ 10800.000 ms  n4 marks n1 down
+ 10800.000 ms  n4 marks n2 down
+ 10800.000 ms  n4 marks n3 down
+ 10800.000 ms  n5 marks n1 down
+ 10800.000 ms  n5 marks n2 down
+ 10800.000 ms  n5 marks n3 down
  15100.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  15100.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
  15100.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead

@@ -28,12 +28,12 @@ get n3 k1
   8001.650 ms  n2 lives in epoch 2
   8001.850 ms  n3 lives in epoch 2
   8001.850 ms  n4 lives in epoch 2
- 10700.400 ms  n2 has read its data from the other owners
- 10700.400 ms  n3 has read its data from the other owners
- 10700.400 ms  n4 has read its data from the other owners
- 10901.100 ms  n2 lives in epoch 3
- 10901.300 ms  n3 lives in epoch 3
- 10901.300 ms  n4 lives in epoch 3
+ 10100.800 ms  n2 has read its data from the other owners
+ 10100.800 ms  n3 has read its data from the other owners
+ 10101.250 ms  n4 has read its data from the other owners
+ 10301.100 ms  n2 lives in epoch 3
+ 10301.300 ms  n3 lives in epoch 3
+ 10301.300 ms  n4 lives in epoch 3
 k1 belongs to n3, n2, n4
  18001.100 ms  n3 put k1 new: done (quorum, 2 of 3) after 0.550 ms
  18001.100 ms  n1 was paused for 14901 ms beyond its heartbeat and suspects nobody

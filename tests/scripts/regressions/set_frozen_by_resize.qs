@@ -26,11 +26,11 @@ set_remove n1 cart a1
    307.950 ms  n3 lives in epoch 2
    307.950 ms  n4 lives in epoch 2
    307.950 ms  n5 lives in epoch 2
-  2800.400 ms  n1 has read its data from the other owners
-  2800.400 ms  n2 has read its data from the other owners
-  2800.400 ms  n3 has read its data from the other owners
-  2800.400 ms  n4 has read its data from the other owners
-  2800.400 ms  n5 has read its data from the other owners
+  2801.200 ms  n2 has read its data from the other owners
+  2801.200 ms  n4 has read its data from the other owners
+  2801.200 ms  n5 has read its data from the other owners
+  2801.650 ms  n1 has read its data from the other owners
+  2801.650 ms  n3 has read its data from the other owners
   3001.100 ms  n1 lives in epoch 3
   3001.300 ms  n2 lives in epoch 3
   3001.300 ms  n3 lives in epoch 3

@@ -49,6 +49,6 @@ get n2 k
  12000.700 ms  n4 delete k: done (one, 1 of 3) after 0.150 ms
  12100.400 ms  n2 hears n4, n3 hears n4, n4 hears n2 n3
  44030.700 ms  n2 get k: nothing (quorum, 2 of 3) after 30.000 ms
- 44115.000 ms  n2 get k: secret (quorum, 2 of 3) after 84.300 ms
+ 44125.000 ms  n2 get k: secret (quorum, 2 of 3) after 94.300 ms
  48160.700 ms  n2 get k: nothing (quorum, 2 of 3) after 30.000 ms
  52190.700 ms  n2 get k: nothing (quorum, 2 of 3) after 30.000 ms

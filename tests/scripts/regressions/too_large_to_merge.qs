@@ -48,7 +48,7 @@ n3 holds k: cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc
  64026.750 ms  n3 lives in epoch 2
  64026.950 ms  n4 hears n1 n2 n3
  64027.150 ms  n1 hears n4, n2 hears n4, n3 hears n4
- 66028.300 ms  n4 finds k too large
+ 66029.250 ms  n4 finds k too large
  71101.050 ms  n4 finds k too large
  76126.350 ms  n4 finds k too large
  81127.400 ms  n4 finds k too large

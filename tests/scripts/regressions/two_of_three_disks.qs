@@ -23,15 +23,15 @@ get n1 g
   3701.650 ms  n1 lives in epoch 2
   3701.850 ms  n2 lives in epoch 2
   3701.850 ms  n3 lives in epoch 2
-  5901.650 ms  n2 lives in epoch 3
-  5901.650 ms  n2 has read its data from the other owners
-  5901.850 ms  n1 lives in epoch 3
-  5901.850 ms  n1 has read its data from the other owners
-  5901.850 ms  n3 lives in epoch 3
-  6001.100 ms  n3 lives in epoch 4
-  6001.300 ms  n1 lives in epoch 4
-  6001.300 ms  n2 lives in epoch 4
-  6201.650 ms  n1 lives in epoch 5
-  6201.850 ms  n2 lives in epoch 5
-  6201.850 ms  n3 lives in epoch 5
+  6501.650 ms  n2 lives in epoch 3
+  6501.650 ms  n2 has read its data from the other owners
+  6501.850 ms  n1 lives in epoch 3
+  6501.850 ms  n1 has read its data from the other owners
+  6501.850 ms  n3 lives in epoch 3
+  6701.650 ms  n1 lives in epoch 4
+  6701.850 ms  n2 lives in epoch 4
+  6701.850 ms  n3 lives in epoch 4
+  7001.100 ms  n3 lives in epoch 5
+  7001.300 ms  n1 lives in epoch 5
+  7001.300 ms  n2 lives in epoch 5
   7500.950 ms  n1 get g: red (quorum, 2 of 3) after 0.400 ms

@@ -10,7 +10,7 @@ tick 2100us
 tick 1ms
 tick 6s
 resize 3
-tick 3700ms
+tick 1560ms
 tick 27ms
 crash n1
 restart n1 empty
@@ -29,41 +29,42 @@ status n1
    309.637 ms  n1 lives in epoch 2
    310.162 ms  n2 hears n1
    310.413 ms  n1 hears n2
-  2325.641 ms  n2 has read its data from the other owners
-  2517.817 ms  n1 lives in epoch 3
-  2518.108 ms  n2 lives in epoch 3
-  6319.624 ms  n1 put k1 v2: done (quorum, 1 of 1) after 9.624 ms
-  6343.876 ms  n1 lives in epoch 4
-  6344.128 ms  n2 lives in epoch 4
-  6344.393 ms  n3 hears n1
-  6344.640 ms  n1 hears n3
-  6369.024 ms  n2 hears n3
-  6369.271 ms  n3 hears n2
-  8365.186 ms  n3 has read its data from the other owners
-  8635.427 ms  n1 lives in epoch 5
-  8635.620 ms  n3 lives in epoch 5
-  8635.665 ms  n2 lives in epoch 5
- 12324.271 ms  n1 lives in epoch 6
- 12324.512 ms  n2 lives in epoch 6
- 12363.676 ms  n3 lives in epoch 6
- 13772.952 ms  n2 has read its data from the other owners
- 13779.452 ms  n1 has read its data from the other owners
- 16140.578 ms  n1 hears n2
- 16140.597 ms  n1 hears n3
- 16140.860 ms  n3 hears n1
- 16180.500 ms  n2 hears n1 n3, n3 hears n1 n2
- 16180.700 ms  n1 hears n2 n3
- 16262.165 ms  n1 lives in epoch 7
- 16262.365 ms  n2 lives in epoch 7
- 16262.365 ms  n2 has read its data from the other owners
- 16262.365 ms  n3 lives in epoch 7
- 16262.365 ms  n3 has read its data from the other owners
- 16592.145 ms  n3 lives in epoch 8
- 16592.345 ms  n1 lives in epoch 8
- 16592.345 ms  n2 lives in epoch 8
- 17178.735 ms  n1 has read its data from the other owners
- 17200.714 ms  n1 lives in epoch 9
- 17200.914 ms  n2 lives in epoch 9
- 17200.914 ms  n3 lives in epoch 9
+  1525.309 ms  n2 has read its data from the other owners
+  1717.817 ms  n1 lives in epoch 3
+  1868.987 ms  n2 lives in epoch 3
+  6321.071 ms  n1 lives in epoch 4
+  6321.339 ms  n2 lives in epoch 4
+  6321.562 ms  n3 hears n1
+  6321.816 ms  n1 hears n3
+  6337.397 ms  n1 put k1 v2: done (quorum, 1 of 1) after 27.397 ms
+  6368.993 ms  n2 hears n3
+  6369.238 ms  n3 hears n2
+  7589.988 ms  n3 has read its data from the other owners
+  7831.475 ms  n1 lives in epoch 5
+  7831.725 ms  n3 lives in epoch 5
+  7831.745 ms  n2 lives in epoch 5
+ 12323.952 ms  n1 lives in epoch 6
+ 12324.212 ms  n3 lives in epoch 6
+ 12324.255 ms  n2 lives in epoch 6
+ 13791.134 ms  n3 has read its data from the other owners
+ 13794.821 ms  n1 has read its data from the other owners
+ 13801.056 ms  n2 has read its data from the other owners
+ 14000.591 ms  n1 hears n2
+ 14000.603 ms  n1 hears n3
+ 14000.841 ms  n2 hears n1
+ 14040.500 ms  n2 hears n1 n3, n3 hears n1 n2
+ 14040.700 ms  n1 hears n2 n3
+ 14113.986 ms  n1 lives in epoch 7
+ 14114.186 ms  n2 lives in epoch 7
+ 14114.186 ms  n2 has read its data from the other owners
+ 14114.186 ms  n3 lives in epoch 7
+ 14114.186 ms  n3 has read its data from the other owners
+ 14568.868 ms  n3 lives in epoch 8
+ 14569.068 ms  n1 lives in epoch 8
+ 14569.068 ms  n2 lives in epoch 8
+ 15063.678 ms  n1 has read its data from the other owners
+ 15098.690 ms  n1 lives in epoch 9
+ 15098.890 ms  n2 lives in epoch 9
+ 15098.890 ms  n3 lives in epoch 9
 n1 runs, ready, epoch 9; sees n2 up, n3 up
-n1 counts comparisons of records 16, late answers 4, refused for the storage 5
+n1 counts comparisons of records 16, late answers 2, refused for the storage 5

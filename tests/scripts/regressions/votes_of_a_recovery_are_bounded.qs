@@ -43,23 +43,23 @@ status n5
   7803.300 ms  n3 lives in epoch 4
   7803.300 ms  n5 lives in epoch 4
   7803.300 ms  n4 lives in epoch 4
-  8305.900 ms  n4 lives in epoch 5
-  8305.900 ms  n4 has read its data from the other owners
-  8306.100 ms  n1 lives in epoch 5
-  8306.100 ms  n2 lives in epoch 5
-  8306.100 ms  n3 lives in epoch 5
-  8306.100 ms  n3 has read its data from the other owners
-  8306.100 ms  n5 lives in epoch 5
-  8318.600 ms  n2 has read its data from the other owners
-  8413.500 ms  n5 lives in epoch 6
-  8413.700 ms  n1 lives in epoch 6
-  8413.700 ms  n2 lives in epoch 6
-  8413.700 ms  n3 lives in epoch 6
-  8413.700 ms  n4 lives in epoch 6
+  8203.100 ms  n2 lives in epoch 5
+  8203.100 ms  n2 has read its data from the other owners
+  8203.300 ms  n1 lives in epoch 5
+  8203.300 ms  n3 lives in epoch 5
+  8203.300 ms  n4 lives in epoch 5
+  8203.300 ms  n5 lives in epoch 5
+  8313.500 ms  n5 lives in epoch 6
+  8313.700 ms  n1 lives in epoch 6
+  8313.700 ms  n2 lives in epoch 6
+  8313.700 ms  n3 lives in epoch 6
+  8313.700 ms  n4 lives in epoch 6
+  8431.400 ms  n4 has read its data from the other owners
+  8433.150 ms  n3 has read its data from the other owners
   8603.100 ms  n1 lives in epoch 7
   8603.300 ms  n2 lives in epoch 7
   8603.300 ms  n3 lives in epoch 7
   8603.300 ms  n4 lives in epoch 7
   8603.300 ms  n5 lives in epoch 7
 n5 runs, ready, epoch 7; sees n1 up, n2 up, n3 up, n4 up
-n5 counts hints 4, hints done 4, late answers 10, refused for a higher ballot 4, refused as overloaded 6, refused as expired 5, pauses 1
+n5 counts hints 4, hints done 4, late answers 6, refused for a higher ballot 1, refused as overloaded 6, refused as expired 5, pauses 1

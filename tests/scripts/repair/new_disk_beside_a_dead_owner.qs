@@ -40,16 +40,16 @@ n3 runs, ready, epoch 1; sees n1 up, n2 down, n4 up, n5 up, n6 up, n7 up
  15001.850 ms  n5 lives in epoch 2
  15001.850 ms  n6 lives in epoch 2
  15001.850 ms  n7 lives in epoch 2
- 17101.200 ms  n1 has read its data from the other owners
- 17500.400 ms  n4 has read its data from the other owners
- 17500.400 ms  n5 has read its data from the other owners
- 17500.400 ms  n6 has read its data from the other owners
- 17500.400 ms  n7 has read its data from the other owners
- 17500.600 ms  n3 has read its data from the other owners
- 17801.100 ms  n1 lives in epoch 3
- 17801.300 ms  n3 lives in epoch 3
- 17801.300 ms  n4 lives in epoch 3
- 17801.300 ms  n5 lives in epoch 3
- 17801.300 ms  n6 lives in epoch 3
- 17801.300 ms  n7 lives in epoch 3
+ 17101.600 ms  n1 has read its data from the other owners
+ 18101.950 ms  n4 has read its data from the other owners
+ 18101.950 ms  n5 has read its data from the other owners
+ 18101.950 ms  n6 has read its data from the other owners
+ 18101.950 ms  n7 has read its data from the other owners
+ 18201.400 ms  n3 has read its data from the other owners
+ 18401.100 ms  n1 lives in epoch 3
+ 18401.300 ms  n3 lives in epoch 3
+ 18401.300 ms  n4 lives in epoch 3
+ 18401.300 ms  n5 lives in epoch 3
+ 18401.300 ms  n6 lives in epoch 3
+ 18401.300 ms  n7 lives in epoch 3
 n3 runs, ready, epoch 3; sees n1 up, n4 up, n5 up, n6 up, n7 up

@@ -49,15 +49,15 @@ settle
   2420.300 ms  n2 hears n4, n3 hears n4
   2806.600 ms  n1 scan limit=1 detail=values: b=vb, more (quorum, 2 of 3) after 600.000 ms
   3406.600 ms  n1 scan limit=1 detail=values: h=vh, more (quorum, 2 of 3) after 600.000 ms
-  3771.650 ms  n4 has read its data from the other owners
   4006.600 ms  n1 scan limit=1 detail=values: c=vc, more (quorum, 2 of 3) after 600.000 ms
-  4600.300 ms  n1 lives in epoch 3
+  4370.750 ms  n4 has read its data from the other owners
   4606.600 ms  n1 scan limit=1 detail=values: k=vk, more (quorum, 2 of 3) after 600.000 ms
-  4750.300 ms  n2 lives in epoch 3
-  4750.300 ms  n3 lives in epoch 3
-  4750.300 ms  n4 lives in epoch 3
   4906.600 ms  n1 scan limit=1 detail=values: g=vg, more (quorum, 2 of 3) after 300.000 ms
+  5400.300 ms  n1 lives in epoch 3
   5506.600 ms  n1 scan limit=1 detail=values: l=vl, more (quorum, 2 of 3) after 600.000 ms
+  5550.300 ms  n2 lives in epoch 3
+  5550.300 ms  n3 lives in epoch 3
+  5550.300 ms  n4 lives in epoch 3
   6106.600 ms  n1 scan limit=1 detail=values: e=ve, more (quorum, 2 of 3) after 600.000 ms
   6406.600 ms  n1 scan limit=1 detail=values: a=va, more (quorum, 2 of 3) after 300.000 ms
   7006.600 ms  n1 scan limit=1 detail=values: end (quorum, 2 of 3) after 600.000 ms

@@ -19,7 +19,7 @@ get n4 color level=all
     11.850 ms  n3 lives in epoch 2
     12.050 ms  n4 hears n1 n2 n3
     12.250 ms  n1 hears n4, n2 hears n4, n3 hears n4
-  2013.400 ms  n4 has read its data from the other owners
+  2013.300 ms  n4 has read its data from the other owners
   2201.100 ms  n1 lives in epoch 3
   2201.300 ms  n2 lives in epoch 3
   2201.300 ms  n3 lives in epoch 3

@@ -84,6 +84,7 @@ impl<'a> Testbed for RealTrial<'a> {
         let Phases { warm_up_s, measure_s, .. } = self.phases;
         let mut timeline = Timeline::of(self.faults.into(), measure_s, self.planned.seed);
         timeline.set_links(Links::of(&self.planned.cluster), self.cluster)?;
+        self.idle(Duration::from_secs_f64(Links::learning_s(&self.planned.cluster)))?;
         timeline.convergence = Convergence::new(self.planned, self.faults, measure_s);
         let is_closed = self.planned.cell.mode.is_closed();
         let has_load = self.planned.cell.mode != Mode::Idle;

@@ -186,6 +186,7 @@ impl phases::Testbed for SimulatedTrial<'_> {
             let mut all = conditions(std::iter::empty(), planned.cluster.nodes);
             links.add_to(&mut all);
             harness.set_conditions(&all);
+            harness.run_to(harness.world.now_us() + us(Links::learning_s(&planned.cluster)))?;
         }
         let offers = Offer::all(planned, |group| {
             let store = match planned.extras.load.groups.is_empty() {

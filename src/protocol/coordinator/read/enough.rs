@@ -51,6 +51,13 @@ impl Read {
         alive.minus(self.refused.union(self.owners.stand_ins()))
     }
 
+    /// When the nearest quorum would be late. A farther one that was asked gets no more time.
+    pub(super) fn late_at_us(&self, ctx: &StepContext) -> u64 {
+        let willing = ctx.membership.alive(&self.owners).minus(self.refused);
+        let round_trip_us = ctx.membership.quorum_us(&self.owners, willing, self.quorum);
+        ctx.late_at_us(self.last_asked_us, round_trip_us, self.deadline_us)
+    }
+
     /// Those that were asked are slow: asks all others.
     pub(super) fn hedge(&mut self, ctx: &mut StepContext, id: RequestId) {
         let (now_us, asked) = (ctx.now.mono_us, self.asked);

@@ -207,6 +207,14 @@ impl Round {
         ctx.send(node, Message::List(Box::new(request)));
     }
 
+    /// The round trip within which each span has a live quorum.
+    pub fn quorum_us(&self, ctx: &StepContext) -> u64 {
+        let of_span = |Span { owners, quorum, .. }: &Span| {
+            ctx.membership.quorum_us(owners, ctx.membership.alive(owners), *quorum)
+        };
+        self.spans.iter().map(of_span).max().unwrap_or(0)
+    }
+
     pub fn silent(&self) -> impl Iterator<Item = NodeId> {
         self.sources.iter().filter(|(_, it)| **it == Source::Silent).map(|(node, _)| *node)
     }

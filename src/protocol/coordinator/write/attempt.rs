@@ -111,6 +111,14 @@ impl Write {
         ctx.now.mono_us + self.hedge_after_us.max(most_us.min(2 * usual_us))
     }
 
+    /// When the farthest of the owners that were just asked is late. Relays have their own time.
+    pub(super) fn late_at_us(&self, ctx: &StepContext) -> u64 {
+        let direct = self.current.awaited().minus(self.current.relays.union(self.current.relayed));
+        let each =
+            direct.positions().filter_map(|at| ctx.membership.round_trip_us(self.owners.at(at)));
+        each.map(|us| ctx.late_at_us(ctx.now.mono_us, us, self.ends_us)).max().unwrap_or(0)
+    }
+
     /// Brings its times forward. Returns the new deadline.
     pub fn age(&mut self, by_us: u64) -> u64 {
         for us in [&mut self.deadline_us, &mut self.ends_us, &mut self.young_until_us] {

@@ -32,7 +32,12 @@ impl Write {
         let remote = ctx.membership.alive(&self.owners).minus(direct);
         for center in sites.centers.iter().map(|center| center.intersection(remote)) {
             // An owner that has been silent comes last until it acknowledges a write.
-            let relay = ctx.membership.issuer(&self.owners, center, true, ctx.now.mono_us);
+            let relay = ctx.membership.issuer(
+                &self.owners,
+                center,
+                true,
+                (ctx.now.mono_us, ctx.hedge_us()),
+            );
             let Some(relay) = relay else { continue };
             let behind = center.minus(Set::one(relay));
             let others = behind.positions().map(|position| self.owners.at(position)).collect();
