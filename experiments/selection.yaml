@@ -1,12 +1,13 @@
 # Question: which replica selection keeps the tail of reads short?
 #
 # Three nodes hold all keys, and clients use the first, so each quorum read chooses one of the other
-# two. Those are either near, or round trips of 10 and 40 ms away. With `slow_replica`, the
-# disk of the second takes 20 ms for two seconds in every ten, which is less than `hedge_ms`.
+# two. Those are either near, or round trips of 10 and 40 ms away. Each disk serves one read at a time.
+# Healthy disks are nearly idle. With `busy_disks`, the other two take 0.9 ms for a read, so one of them
+# alone would be 90 % busy. With `slow_replica`, that of the second takes 20 ms for two seconds in every ten.
 #
-# Expected: `c3` turns away from the slow disk. `two_choices` counts only the reads in flight, and still
-# sends it over 1 % of all. While the disk is slow, it gives a quarter of the answers. So `hedged` learns
-# to wait for it at the 95th percentile, and asks the other replica in time at the 70th. `nearest` and
+# Expected: without queues, all are alike at equal sites. With busy disks, `c3` and `two_choices` keep
+# the queues short, while a hedge at the 70th percentile lengthens them. `c3` turns away from the slow
+# disk after its first answer; `nearest` does once a read has waited there for `hedge_ms`. `nearest` and
 # `hedged` keep to the near site, while `c3` and `two_choices` turn to the far one whenever many reads
 # are in flight to the near one.
 name: selection
@@ -20,6 +21,7 @@ backend: simulation
 cluster: {nodes: 3, locations: [home, second, third]}
 network: {delay: "uniform(0.1ms, 0.3ms)"}
 disk: {read: exponential(0.1ms)}
+serial_reads: true
 workload: {base: c, request_distribution: uniform, field_count: 1, field_length: 100}
 records: 2000
 load: {mode: open, rate: 1000, arrival: poisson, data_center: home}
@@ -34,6 +36,9 @@ matrix:
         - disk: {node: 2, slow: constant(20ms), at_s: 14, for_s: 2}
         - disk: {node: 2, slow: constant(20ms), at_s: 24, for_s: 2}
         - disk: {node: 2, slow: constant(20ms), at_s: 34, for_s: 2}
+    - busy_disks:
+        - disk: {node: 2, slow: exponential(0.8ms), at_s: 0}
+        - disk: {node: 3, slow: exponential(0.8ms), at_s: 0}
   strategies.selection:
     [local_first, random, nearest, c3, two_choices, hedged: {percentile: 95}, hedged: {percentile: 70}]
 figures:
@@ -45,7 +50,8 @@ figures:
     rename:
       home-second 0ms, home-third 0ms: Equal sites
       home-second 10ms, home-third 40ms: Sites at 10 and 40 ms
-      healthy: healthy disks
+      healthy: idle disks
+      busy_disks: busy disks
       slow_replica: one slow disk
       hedged percentile 95: hedged at p95
       hedged percentile 70: hedged at p70

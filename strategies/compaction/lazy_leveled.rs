@@ -41,7 +41,7 @@ use serde::{Deserialize, Serialize};
 pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     name: "lazy_leveled",
     about: "tiered on all levels but the last: fewer rewrites than leveled at a similar read cost",
-    paper: "Dostoevsky: Dayan and Idreos, SIGMOD 2018, section 4.1",
+    paper: "Dayan and Idreos, SIGMOD 2018, section 4.1: lazy leveling, without Dostoevsky's tuning",
     schema: of::<LazyLeveled>,
     build,
 };

@@ -42,7 +42,8 @@ use serde::{Deserialize, Serialize};
 pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     name: "size_tiered",
     about: "merges runs of similar size: less rewriting, higher read and space amplification",
-    paper: "Cassandra, SizeTieredCompactionStrategy; Bigtable, OSDI 2006, section 5.4",
+    paper: "the buckets of Cassandra's SizeTieredCompactionStrategy, but only of runs that are \
+            neighbours in age; Bigtable, OSDI 2006, section 5.4",
     schema: of::<SizeTiered>,
     build,
 };

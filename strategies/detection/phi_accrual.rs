@@ -24,6 +24,10 @@
 //!
 //! The detector uses the last `window` intervals, however old they are. At one heartbeat a second,
 //! a thousand intervals are 17 minutes.
+//!
+//! The cap and the floors are not in the paper. Cassandra drops an interval above its limit, and
+//! begins with that limit as its estimate. So under loss this detector learns a longer mean than
+//! Cassandra's, and convicts later.
 
 use super::{Detector, Verdict};
 use crate::registry::within;
@@ -37,7 +41,8 @@ use std::f64::consts::{LN_2, LN_10, LOG10_E, SQRT_2};
 pub(super) const ENTRY: Entry<dyn Detector> = Entry {
     name: "phi_accrual",
     about: "adapts to observed heartbeat intervals; suspicion grows as a delay becomes less likely",
-    paper: "Hayashibara et al., SRDS 2004, section 4; exponential form: Cassandra",
+    paper: "Hayashibara et al., SRDS 2004, section 4; the exponential form is Cassandra's, which \
+            drops long intervals where this caps them",
     schema: of::<Config>,
     build,
 };

@@ -18,9 +18,13 @@
 //! # Caveats
 //!
 //! * In the paper a member that is down has left for good. Here it stays a member and may refute
-//!   that, too. So a node also pings one such peer in each period, and any whose heartbeat arrives.
+//!   that, too. So all live nodes together ping each such peer about once in a period, and a node
+//!   pings any whose heartbeat arrives.
 //!   A node that was cut off takes all others for down, and must not convince them of that. So only
 //!   a peer that is alive can say that a third one is down, and a node that refutes stops that.
+//! * Rumours travel only on probes, as in the paper. memberlist, for which Lifeguard was made, also
+//!   gossips them five times in a period, and repeats a failed probe over TCP.
+//! * The default period and number of helpers are memberlist's. The paper ran with 2 s and 1.
 //! * The node's own heartbeats go on. `timing.heartbeat_peers` limits them.
 
 use super::{Context, Detector, Monitor, Monitored, Verdict};
@@ -62,6 +66,8 @@ const REPEATS: u32 = 3;
 const WORST_HEALTH: u64 = 8;
 const CONFIRMATIONS: usize = 3;
 const UNCONFIRMED: f64 = 6.0;
+/// Lifeguard's α, as memberlist sets it.
+const CONFIRMED_PERIODS: u32 = 4;
 
 #[derive(Clone, Copy, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -76,9 +82,10 @@ struct Settings {
     #[schemars(range(min = 0, max = 16))]
     helpers: usize,
     /// A suspect is down after so many periods, times log₁₀ of the cluster's size if that is above
-    /// 1. With 0, a failed probe marks its target down at once.
+    /// 1. With 0, a failed probe marks its target down at once. By default, it is down after the
+    /// paper's 3⌈ln(n + 1)⌉ periods for n nodes; with `lifeguard`, the default is memberlist's 4.
     #[schemars(range(min = 0, max = 50))]
-    suspicion_periods: u32,
+    suspicion_periods: Option<u32>,
     /// Probe all peers in a shuffled order, which bounds the detection time. Otherwise each target
     /// is drawn anew.
     round_robin: bool,
@@ -96,7 +103,7 @@ impl Default for Settings {
             period_ms: 1_000,
             ping_timeout_ms: 300,
             helpers: 3,
-            suspicion_periods: 4,
+            suspicion_periods: None,
             round_robin: true,
             lifeguard: false,
             silence_ms: 30_000,
@@ -193,8 +200,12 @@ impl Swim {
     }
 
     fn suspicion_us(&self, accusers: usize) -> u64 {
-        let Settings { suspicion_periods, period_ms, .. } = self.settings;
-        let periods = f64::from(suspicion_periods) * (self.members.len() as f64).log10().max(1.0);
+        let Settings { suspicion_periods, period_ms, lifeguard, .. } = self.settings;
+        let nodes = self.members.len() as f64;
+        let periods = match suspicion_periods.or(lifeguard.then_some(CONFIRMED_PERIODS)) {
+            Some(periods) => f64::from(periods) * nodes.log10().max(1.0),
+            None => 3.0 * nodes.ln_1p().ceil(),
+        };
         let wanted = self.confirmations() + 1;
         let sure = if accusers < wanted { (accusers as f64).log(wanted as f64) } else { 1.0 };
         (periods * (UNCONFIRMED - (UNCONFIRMED - 1.0) * sure) * period_ms as f64 * 1e3) as u64
@@ -297,7 +308,7 @@ impl Swim {
         if let Some(Probe { target, silent_helpers, .. }) = self.probe.take() {
             SUSPICIONS.record(1.0);
             self.change_health(silent_helpers.map_or(1, |it| it.len() as i64));
-            let is_final = self.settings.suspicion_periods == 0;
+            let is_final = self.settings.suspicion_periods == Some(0);
             self.conclude(context, target, if is_final { State::Down } else { State::Suspect });
         }
         STRETCH.record((self.health + 1) as f64);
@@ -308,8 +319,10 @@ impl Swim {
             self.probe = Some(Probe { target, timeout_us, silent_helpers: None });
             self.send(context, target, Kind::Ping, (context.own.id, self.period));
         }
-        if let Some(down) = self.shuffled(context, true).pop() {
-            self.call_back(context, down);
+        let down = self.shuffled(context, true);
+        let live = (context.peers.len() + 1 - down.len()) as u64;
+        if let Some(peer) = down.last().filter(|_| context.random() % live < down.len() as u64) {
+            self.call_back(context, *peer);
         }
     }
 

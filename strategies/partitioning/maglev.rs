@@ -35,7 +35,8 @@ const SPREAD: Metric =
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Maglev {
-    /// Entries of the table, a prime number. With 100 for each node, shares differ by at most 1 %.
+    /// Entries of the table, a prime number. With 100 for each node, the shares of first replicas
+    /// differ by at most 1 %. The default suffices for that up to 40 nodes; the paper's is 65537.
     #[schemars(range(min = 2, max = 655_373))]
     entries: u32,
     /// Each seed gives the nodes other preferences.

@@ -1,4 +1,6 @@
 //! A retry budget, as a token bucket: each operation earns a part of a retry.
+//!
+//! Unlike in Finagle's `RetryBudget`, savings do not expire, and time alone earns nothing.
 
 use super::{Failed, Retrier};
 use crate::{Entry, read};
@@ -10,7 +12,8 @@ pub(super) const ENTRY: Entry<dyn Retrier> = Entry {
     name: "budget",
     about: "retries up to a share of all operations; bounds the added load, and so hides only \
             rare failures",
-    paper: "the retry budgets of Finagle and of Google's \"Site Reliability Engineering\"",
+    paper: "Google's \"Site Reliability Engineering\", \"Handling Overload\": three attempts, and \
+            10 % of retries, here as a token bucket",
     schema: of::<Settings>,
     build: |settings| {
         let settings: Settings = read(settings)?;

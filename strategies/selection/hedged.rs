@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 pub(super) const ENTRY: Entry<dyn Selector> = Entry {
     name: "hedged",
     about: "as `nearest`, but hedges at a percentile of the latency; shortens the tail, adds reads",
-    paper: "Dean and Barroso, CACM 56(2), 2013",
+    paper: "Dean and Barroso, CACM 56(2), 2013, without cancelling the slower request",
     schema: of::<Settings>,
     build: |settings| {
         let first = (nearest::ENTRY.build)(&nearest::ENTRY.defaults())?;

@@ -12,7 +12,7 @@ fn choice<F: Family>(value: Value) -> Choice<F> {
 
 /// Each detects a crash within a second or two, long before missing heartbeats would count.
 fn swim() -> Value {
-    json!({"swim": {"period_ms": 100, "ping_timeout_ms": 30}})
+    json!({"swim": {"period_ms": 100, "ping_timeout_ms": 30, "suspicion_periods": 4}})
 }
 
 fn nfd_e() -> Value {
@@ -205,4 +205,22 @@ fn probes_are_answered_and_keep_a_replica_fresh() {
     };
     // Each of the two peers gets a read, and sends its load and its answer.
     assert_eq!([Level::All; 2].map(&mut messages), [6 + 4, 6]);
+}
+
+#[test]
+fn swim_sends_about_two_messages_in_a_period_while_a_peer_is_down() {
+    for is_killed in [true, false] {
+        let mut world = started(stopped(16, swim()));
+        if is_killed {
+            world.crash(NodeId(1), Crash::Process).unwrap();
+        }
+        (2..=16).for_each(|id| world.cut(NodeId(id), NodeId(1)).unwrap());
+        (2..=16).for_each(|id| world.cut(NodeId(1), NodeId(id)).unwrap());
+        run(&mut world, 5_000 * MS);
+        let before = world.stats().detector_messages;
+        run(&mut world, 4_000 * MS);
+        // In 40 periods, 15 nodes ping and answer. In each, about one more ping goes to n1.
+        let further = world.stats().detector_messages - before - 40 * 15 * 2;
+        assert!((20..60).contains(&(further - if is_killed { 0 } else { 40 })), "{further}");
+    }
 }

@@ -67,7 +67,7 @@ fn independent_suspicions_shorten_the_timeout_only_with_lifeguard() {
             (it.deadlines_us[&NodeId(3)] + 500) / 1_000
         })
     };
-    assert_eq!(deadlines_ms(false), [4_000; 6]);
+    assert_eq!(deadlines_ms(false), [9_000; 6], "Figure 3c of the paper");
     assert_eq!(deadlines_ms(true), [24_000, 24_000, 14_000, 8_150, 4_000, 4_000]);
 }
 
