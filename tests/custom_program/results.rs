@@ -27,8 +27,10 @@ pub fn the_examples_are_listed_and_safe() {
     assert_says(&error, &["bad.yaml:", "allowed: 1 to 20"]);
     let reports: Vec<Value> =
         serde_json::from_str(&program.run(&["laws", "--json"], 0)[0]).unwrap();
-    assert_eq!(reports.len(), 16);
-    for report in reports.iter().filter(|it| it["strategy"] != "planted") {
+    assert_eq!(reports.len(), 17);
+    for report in
+        reports.iter().filter(|it| it["strategy"] != "planted" && it["strategy"] != "swim")
+    {
         let applying = report["laws"].as_array().unwrap().iter();
         let applying = applying.filter(|it| it["outcome"] != "not_applicable");
         let failed = applying.filter(|it| it["outcome"] != "holds");
