@@ -51,6 +51,8 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("src/cli/data/archive.rs", "MANIFEST_BYTES", "Manifest of a backup"),
     ("workloads/trace/rows.rs", "ROW_BYTES", "Row of a trace"),
     ("src/checks/import/mod.rs", "ENTRIES_MAX", "History: rows of a table, or Jepsen's events"),
+    ("src/checks/import/mod.rs", "ANY_SHAPE_MAX", "History: rows of a table of any shape"),
+    ("src/checks/import/mod.rs", "LONG_PART_MAX", "Longer table: rows of a key, and names"),
     ("src/checks/import/mod.rs", "KEPT_BYTES", "History: text of its keys and values"),
     ("src/checks/import/source.rs", "ITEM_BYTES", "History: one row or event"),
     ("src/checks/import/source.rs", "TEXT_BYTES", "History: whole text, decompressed"),

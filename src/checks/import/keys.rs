@@ -27,6 +27,10 @@ impl Keys {
         &self.numbers
     }
 
+    pub fn count(&self) -> usize {
+        self.names.len()
+    }
+
     pub fn at(&self, place: u32) -> &str {
         &self.names[place as usize]
     }

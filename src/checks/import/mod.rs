@@ -39,6 +39,12 @@ use std::io::BufRead;
 /// The most rows of a table, or events of Jepsen. An experiment records ten million operations, and
 /// adds the loaded values and the last reads.
 const ENTRIES_MAX: usize = 11_000_000;
+/// Up to so many operations, a history of any shape is judged within 4 GB. Jepsen's have at most a
+/// tenth more.
+const ANY_SHAPE_MAX: usize = 5_000_000;
+/// A longer table may have so many rows of one key, which are judged together, and so many keys and
+/// values that are no numbers.
+const LONG_PART_MAX: usize = 2_000_000;
 /// The most text that is kept: the keys of a table, or the functions, keys and values of events.
 const KEPT_BYTES: usize = 512 << 20;
 
@@ -80,6 +86,19 @@ fn within_limits(line: usize, entries: usize, kept_bytes: usize) -> Result<(), E
     } else {
         Ok(())
     }
+}
+
+/// Refuses the row on this line, if a table of this length and shape would take too much memory.
+fn within_shape(line: usize, rows: usize, of_one_key: usize, names: usize) -> Result<(), Error> {
+    let parts = [(of_one_key, "rows of one key"), (names, "keys and values that are no numbers")];
+    let excess = parts.iter().find(|it| rows > ANY_SHAPE_MAX && it.0 > LONG_PART_MAX);
+    excess.map_or(Ok(()), |(_, what)| {
+        let problem = format!(
+            "found more than {ANY_SHAPE_MAX} rows, with more than {LONG_PART_MAX} {what}; allowed: \
+             only one of these. Split the history by key, or check its first {ANY_SHAPE_MAX} rows"
+        );
+        Err(Error::new(line, problem))
+    })
 }
 
 /// A history, and the names of what is only a number in it. In a table of ours numbers are names.

@@ -14,9 +14,9 @@
 use super::sheet::{Cell, Sheet};
 use super::source::Source;
 use super::values::{Values, integer};
-use super::{Error, Imported, within_limits};
+use super::{Error, Imported, within_limits, within_shape};
 use crate::history::{Action, LAST_READER, LOADER, Operation, Outcome, Value};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 /// The first line.
@@ -76,6 +76,7 @@ pub(super) fn import(sheet: Sheet, source: Source) -> Result<Imported, Error> {
     // For each row, whether its key is a position among the names, and not a small number.
     let mut are_named = Vec::new();
     let mut last_read = None;
+    let (mut rows_by_key, mut most_rows) = (BTreeMap::<_, u32>::new(), 0);
     // Rows with the number 0, and whether some read spells a missing value differently.
     let (mut zeros, mut has_missing) = (Vec::new(), false);
     sheet.for_each(source, |cells| {
@@ -87,6 +88,10 @@ pub(super) fn import(sheet: Sheet, source: Source) -> Result<Imported, Error> {
         operation.key = number.unwrap_or_else(|| keys.place(key.text));
         are_named.push(number.is_none());
         within_limits(key.line, are_named.len(), keys.bytes)?;
+        let rows = rows_by_key.entry((operation.key, number.is_none())).or_default();
+        *rows += 1;
+        most_rows = most_rows.max(*rows as usize);
+        within_shape(key.line, are_named.len(), most_rows, keys.count() + values.count())?;
         let place = Some((operation.client, operation.key, number, operation.invoked_us));
         last_read = match operation.action {
             Action::Sibling(_) if last_read != place => {

@@ -14,6 +14,10 @@ impl Values {
         self.0.get(&value).map(|name| &**name)
     }
 
+    pub fn count(&self) -> usize {
+        self.0.len()
+    }
+
     pub fn named(&mut self, value: Value, text: &str) -> Value {
         if value != Value::NOTHING {
             self.0.entry(value).or_insert_with(|| shorten(text).into());

@@ -150,3 +150,15 @@ fn the_limits_themselves_are_allowed() {
     assert!(within_limits(1, ENTRIES_MAX + 1, 0).is_err());
     assert!(within_limits(1, 0, KEPT_BYTES + 1).is_err());
 }
+
+#[test]
+fn only_a_long_table_is_refused_for_its_shape() {
+    use crate::import::{ANY_SHAPE_MAX, LONG_PART_MAX, within_shape};
+    assert_eq!(within_shape(1, ANY_SHAPE_MAX, ANY_SHAPE_MAX, 2 * ANY_SHAPE_MAX), Ok(()));
+    assert_eq!(within_shape(1, ENTRIES_MAX, LONG_PART_MAX, LONG_PART_MAX), Ok(()));
+    for (of_one_key, names, said) in [(1, 0, "rows of one key"), (0, 1, "no numbers")] {
+        let found =
+            within_shape(7, ANY_SHAPE_MAX + 1, LONG_PART_MAX + of_one_key, LONG_PART_MAX + names);
+        assert!(found.is_err_and(|it| it.line == 7 && it.problem.contains(said)), "{said}");
+    }
+}
