@@ -119,7 +119,9 @@ fn one_interleaved_run_is_a_gate() {
     assert!(said.contains("cluster: from old to slow"), "{said}");
     gate("--after same --fail-if 'read.p50 > 1.3x'", 0);
     gate("--before slow --after old --fail-if 'read.p50 > 1.2x'", 0);
-    let said = gate("--after same --fail-if 'read.p99 > 1.01x'", 3);
+    gate("--after same --fail-if 'read.p99 > 1.01x'", 0);
+    // The quorum of writes is the same, but their delays are not.
+    let said = gate("--after slow --fail-if 'update.p99 > 1.01x'", 3);
     assert!(said.contains("--add-repeats 6"), "{said}");
     for (wrong, told) in [
         ("", "name two values"),

@@ -6,7 +6,6 @@ use quorate_laboratory::matrix::plan;
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::spec::Backend;
 use quorate_report::trial::Trial;
-use std::collections::BTreeSet;
 
 const HEAD: &str = "name: x\nquestion: Why?\nretry_disturbed: 0\n";
 
@@ -162,21 +161,6 @@ fn what_cannot_be_measured_is_refused() {
     }
 }
 
-#[test]
-fn swept_ring_seeds_share_no_tokens_and_a_single_seed_is_kept() {
-    let with = |seeds: &str| {
-        let matrix = format!("matrix: {{strategies.partitioning.vnodes.seed: {seeds}}}");
-        planned(&format!("{HEAD}cluster: {{nodes: 30}}\nload: {{mode: none}}\n{matrix}")).trials
-    };
-    let mut tokens = BTreeSet::new();
-    for trial in with("[0, 1, 2, 3]") {
-        let cluster = trial.cluster;
-        let placement = cluster.strategies.partitioning.build().place(&cluster.topology(), 1);
-        assert!(placement.ranges().skip(1).all(|(range, _)| tokens.insert(range.start)));
-    }
-    assert_eq!(with("[5]")[0].cluster.strategies.partitioning.settings()["seed"], 5);
-}
-
 /// Over a WAN, a read right after a write is fresh only if it has the write's coordinator.
 #[test]
 fn one_read_in_three_is_fresh_at_once_in_the_wan_model_of_pbs() {
@@ -235,4 +219,26 @@ fn a_run_that_the_model_does_not_describe_has_a_reason_and_no_prediction() {
     let trial = quorate_report::read(&run.dir).unwrap().trials.remove(0);
     assert!(trial.visibility[0].fresh > 0.0 && trial.visibility[0].expected.is_nan());
     assert!(trial.measures.iter().all(|it| it.expected.is_none()));
+}
+
+/// A replica acknowledges a write at once, and the others get it 20 ms later. The client's two
+/// ways of 0.05 ms lie within that time.
+#[test]
+fn a_write_is_visible_when_it_has_reached_the_replicas_that_a_read_may_ask() {
+    let all = simulated(
+        "
+cluster: {engine: memory, replication: {read_fanout: all}}
+network: {delay: constant(20ms)}
+workload:
+  {proportions: {read: 0.45, update: 0.55}, request_distribution: uniform, field_count: 1}
+records: 3000
+load: {rate: 1000, arrival: poisson, read_back: 1000}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 6}
+measure: [prediction]
+matrix: {quorum: [[1, 1], [3, 1]]}",
+    );
+    let visible_ms = |trial| measure(trial, "visibility_p99_ms");
+    // Reads are under 0.1 ms apart at that age, and a third of the earlier ones is fresh.
+    assert!((visible_ms(&all[0]) - 19.9).abs() < 0.5, "{}", visible_ms(&all[0]));
+    assert_eq!(visible_ms(&all[1]), 0.0);
 }

@@ -132,6 +132,8 @@ fn faults_of_links_and_disks_cost_what_they_say_while_they_last() {
     assert_eq!((link.before.lost, link.during.lost), (0, 0));
     assert!(partition.longest_outage_s >= 0.1, "{partition:?}");
 
+    // With mostly reads, the median is that of a read.
+    let text = text.replace("base: a,", "base: a, proportions: {read: 0.8, update: 0.2},");
     let text = text.replace("link: {", "disk: {node: 1, slow: constant(20ms), ");
     let trial = &trials(&text.replace("delay: constant(10ms), ", ""))[0];
     let disk = trial.faults[0].impact.clone().unwrap();

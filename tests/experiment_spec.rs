@@ -556,8 +556,10 @@ fn the_matrix_is_a_product_whose_last_axis_varies_fastest() {
         .collect();
     let round = |n| [(n, 1, 1, 100.0), (n, 1, 1, 200.0), (n, 2, 2, 100.0), (n, 2, 2, 200.0)];
     assert_eq!(seen, [round(1), round(2)].concat());
-    let seeds: std::collections::BTreeSet<u64> = plan.trials.iter().map(|t| t.seed).collect();
-    assert_eq!(seeds.len(), 8, "each trial draws its own operations");
+    let seeds = Vec::from_iter(plan.trials.iter().map(|t| t.seed));
+    assert!(seeds.chunks(4).all(|it| it[..2] == it[2..]), "choices meet the same operations");
+    let distinct = std::collections::BTreeSet::from_iter(seeds);
+    assert_eq!(distinct.len(), 4, "each rate and repeat draws its own");
     assert!(plan.trials.windows(2).all(|pair| pair[0].shares_cluster(&pair[1])));
 }
 

@@ -28,6 +28,7 @@ mod experiment_judges;
 mod experiment_meanings;
 mod experiment_metrics;
 mod experiment_overload;
+mod experiment_pairs;
 mod experiment_simulation;
 mod experiment_spec;
 mod experiment_stores;

@@ -513,6 +513,7 @@ a rate with too few operations decides nothing:
     phases: {warm_up_s: 0, measure_s: 2}
     network: {delay: exponential(2ms)}
     answer: {highest: rate}
+    seed: 2
     matrix: {rate: [8, 300]}
     repeats: 3
     targets: [{kind: read, percentile: 99, below_ms: 11}]
@@ -1802,6 +1803,7 @@ a load at which both leaders fail nothing withholds no verdict:
     cluster: {nodes: 6}
     faults: [kill: {node: dc1, at_s: 1}]
     repeats: 5
+    draw_rings: false
     matrix: {data_centers: [2, 3], replication.n: [3, 4, 5]}
     answer: {lowest: failed}
 
@@ -2259,6 +2261,7 @@ a short death refutes no long limit on its detection:
     phases: {measure_s: 60}
     repeats: 3
     matrix: {strategies.detection: [heartbeat, phi_accrual]}
+    seed: 2
     faults: [stop: {node: 1, at_s: 1, restart_after_s: 40}, kill: {node: 1, at_s: 50}]
     network: {loss: 0.1}
     answer: {lowest: mistakes_per_peer_hour, where: detection_time_s < 30}
@@ -2775,7 +2778,7 @@ a stopped node answers its open requests:
 a guard names the cell that it cannot vouch for:
 - exit: 0
   shows: "for the mean of the"
-  guard: read.p99 > 1.4x
+  guard: read.p99 > 1.15x
   runs:
   - ""
   - "seed: 2"
@@ -3342,7 +3345,7 @@ each list of faults is told by itself:
 
 slow writes do not make a few slow reads recover:
 - exit: 0
-  shows: " 4.4"
+  shows: "never 4.50"
   file: |
     load: {rate: 40}
     phases: {measure_s: 12}

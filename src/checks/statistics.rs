@@ -4,11 +4,13 @@
 //! for each load. The difference is the mean over the loads of the difference of their means.
 //!
 //! The test and the interval are Welch's (Biometrika 34, 1947): each cell has its own variance.
+//! Trials that had the same random numbers are pairs, and the test is Student's on their
+//! differences.
 //!
 //! Sums are an exception: where their trials lie far apart, a permutation test may narrow it.
 
-use rand::SeedableRng;
 use rand::seq::SliceRandom;
+use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use statrs::distribution::{ContinuousCDF, FisherSnedecor, StudentsT};
 use statrs::function::factorial::ln_binomial;
@@ -36,12 +38,18 @@ pub struct Comparison {
     error: f64,
     /// Its degrees of freedom.
     freedom: f64,
+    /// Beside few pairs: Welch's error and degrees of freedom. Either test may then decide, each at
+    /// about half of the level (Šidák's correction).
+    unpaired: Option<(f64, f64)>,
 }
 
 impl Comparison {
     /// How often chance alone makes a difference as large as this one.
     pub fn p(&self) -> f64 {
-        two_sided(self.difference, self.error, self.freedom)
+        let own = two_sided(self.difference, self.error, self.freedom);
+        let Some((error, freedom)) = self.unpaired else { return own };
+        let least = own.min(two_sided(self.difference, error, freedom));
+        least * (2.0 - least)
     }
 
     pub fn ratio(&self) -> f64 {
@@ -51,7 +59,7 @@ impl Comparison {
     /// The ratios that the data allow, at this chance to be wrong. Beyond [`WIDEST`], an end is 0
     /// or infinite, unless it is the one that shows a difference.
     pub fn interval(&self, alpha: f64) -> (f64, f64) {
-        let reach = self.limit(alpha) * self.error;
+        let reach = self.reach(alpha);
         let (low, high) = ((self.difference - reach).exp(), (self.difference + reach).exp());
         let is_vague = reach > WIDEST.ln();
         (
@@ -62,19 +70,37 @@ impl Comparison {
 
     /// How many times as many trials would show `ratio`, were that the true one.
     pub fn effort(&self, ratio: f64) -> f64 {
-        let needed = (self.limit(ALPHA) + POWER) * self.error / ratio.ln().abs();
+        let needed = (self.reach(ALPHA) + POWER * self.error) / ratio.ln().abs();
         needed * needed
     }
 
     /// The same, if a repeat may have had the same luck at each of so many loads.
     pub fn with_shared_luck(self, loads: usize) -> Comparison {
-        Comparison { error: self.error * (loads as f64).sqrt(), ..self }
+        let times = (loads as f64).sqrt();
+        let unpaired = self.unpaired.map(|(error, freedom)| (error * times, freedom));
+        Comparison { error: self.error * times, unpaired, ..self }
     }
 
-    fn limit(&self, alpha: f64) -> f64 {
-        let t = StudentsT::new(0.0, 1.0, self.freedom);
-        t.map_or(f64::INFINITY, |it| it.inverse_cdf((1.0 - alpha / 2.0).clamp(0.5, 1.0 - 1e-12)))
+    /// Half of the width of the interval.
+    fn reach(&self, alpha: f64) -> f64 {
+        let own = |alpha| limit(self.freedom, alpha) * self.error;
+        let Some((error, freedom)) = self.unpaired else { return own(alpha) };
+        let each = 1.0 - (1.0 - alpha).sqrt();
+        own(each).min(limit(freedom, each) * error)
     }
+
+    /// The same difference with the error that gives it this p-value.
+    fn with_p(&self, p: f64) -> Comparison {
+        let freedom = self.unpaired.map_or(self.freedom, |it| it.1);
+        let error = self.difference.abs() / limit(freedom, p);
+        Comparison { error, freedom, unpaired: None, ..*self }
+    }
+}
+
+/// The two-sided quantile of Student's t.
+fn limit(freedom: f64, alpha: f64) -> f64 {
+    let t = StudentsT::new(0.0, 1.0, freedom);
+    t.map_or(f64::INFINITY, |it| it.inverse_cdf((1.0 - alpha / 2.0).clamp(0.5, 1.0 - 1e-12)))
 }
 
 /// The p-value of Student's t.
@@ -147,7 +173,37 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     if error == 0.0 && [a, b].iter().any(|cells| cells.concat().len() < 3) {
         return None;
     }
-    Some(Comparison { difference, error, freedom: freedom(&cells).unwrap_or(1.0) })
+    let freedom = variances(&cells).and_then(|it| freedom(&it)).unwrap_or(1.0);
+    Some(Comparison { difference, error, freedom, unpaired: None })
+}
+
+/// With fewer degrees of freedom, pairs lose much where the noise of two trials is not shared.
+const PAIRED_FREEDOM: f64 = 4.0;
+
+/// Fewer pairs all point the same way in one of eight runs, or more often.
+const LEAST_SWAPPED: usize = 5;
+
+/// [`compare`] for pairs: trials at the same place of a load's lists had the same random numbers.
+pub fn compare_pairs(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
+    let welch = compare(a, b)?;
+    if a.iter().zip(b).any(|(a, b)| a.len() != b.len() || a.len() < 2) {
+        return Some(welch);
+    }
+    let of_load = |(a, b): (&Cell, &Cell)| {
+        let differences: Cell = a.iter().zip(b).map(|(a, b)| a.ln() - b.ln()).collect();
+        let (variance, freedom) = pooled([&differences]);
+        (variance / a.len() as f64, freedom)
+    };
+    let parts = Vec::from_iter(a.iter().zip(b).map(of_load));
+    let (variance, most) = parts.iter().fold((0.0, 0.0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
+    let error = f64::sqrt(variance) / a.len() as f64;
+    // Two differences of a coarse figure often tie.
+    if error < 1e-12 && most < 2.0 {
+        return Some(welch);
+    }
+    let unpaired = (most < PAIRED_FREEDOM).then_some((welch.error, welch.freedom));
+    let freedom = freedom(&parts).map_or(most, |it| it.min(most));
+    Some(Comparison { error, freedom, unpaired, ..welch })
 }
 
 /// Values whose geometric mean is the arithmetic one of these, and has its standard error. A
@@ -179,12 +235,16 @@ pub fn zeros_agree(a: &[Vec<f64>], b: &[Vec<f64>]) -> bool {
 
 /// [`compare`] for what adds up. Such values may have a long tail, which few trials do not show. So
 /// a difference is also chance if trials that are dealt out anew often differ as much (a
-/// permutation test). That takes four trials of each choice at one load, or more loads.
-pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
+/// permutation test). That takes four trials of each choice at one load, or more loads. Pairs
+/// are only swapped. Five must all point the same way, and fewer are taken as unpaired.
+pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>], are_paired: bool) -> Option<Comparison> {
     // A load at which neither has any adds nothing to the sums.
     let loads = (a.len() == b.len()).then(|| a.iter().cloned().zip(b.iter().cloned()))?;
     let (a, b): &(Vec<_>, Vec<_>) = &loads.filter(|(a, b)| !is_none(a) || !is_none(b)).unzip();
-    let found = compare(&additive(a), &additive(b))?;
+    let pairs = a.concat().len();
+    let are_paired = are_paired && pairs >= LEAST_SWAPPED;
+    let test = if are_paired { compare_pairs } else { compare };
+    let found = test(&additive(a), &additive(b))?;
     let ways = |(a, b): (&Cell, &Cell)| -> f64 {
         (1..=a.len()).map(|it| (b.len() + it) as f64 / it as f64).product()
     };
@@ -196,13 +256,33 @@ pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     // The logarithm of a sum near 0 is unsure, but not which side is the lower one.
     let is_far_below = |(a, b): (&Cell, &Cell)| a.iter().all(|a| b.iter().all(|b| 2.0 * a < *b));
     if a.iter().zip(b).all(is_far_below) || b.iter().zip(a).all(is_far_below) {
-        let error = found.difference.abs() / found.limit(least_p.max(ALPHA / 20.0));
-        return Some(Comparison { error: error.min(found.error), ..found });
+        let by_order = found.with_p(least_p.max(ALPHA / 20.0));
+        return Some(if by_order.reach(ALPHA) < found.reach(ALPHA) { by_order } else { found });
     }
-    let p = permutation(a, b);
-    let error = found.difference.abs() / found.limit(p.min(0.5));
-    let is_wider = p > ALPHA && error.is_finite() && error > found.error;
-    Some(if is_wider { Comparison { error, ..found } } else { found })
+    let each = || a.iter().flatten().zip(b.iter().flatten());
+    let is_one_way = each().all(|(a, b)| a > b) || each().all(|(a, b)| a < b);
+    if are_paired && is_one_way {
+        return Some(found);
+    }
+    let p = if are_paired { swaps(a, b) } else { permutation(a, b) };
+    let dealt = found.with_p(p.min(0.5));
+    let is_wider = p > ALPHA && dealt.error.is_finite() && dealt.reach(ALPHA) > found.reach(ALPHA);
+    Some(if is_wider { dealt } else { found })
+}
+
+/// How often the sums differ as much if the trials of each pair may change places.
+fn swaps(a: &[Vec<f64>], b: &[Vec<f64>]) -> f64 {
+    let of_load = |(a, b): (&Cell, &Cell)| {
+        Vec::from_iter(a.iter().zip(b).map(|(own, other)| (own - other) / a.len() as f64))
+    };
+    let differences = Vec::from_iter(a.iter().zip(b).flat_map(of_load));
+    let seen = differences.iter().sum::<f64>().abs();
+    let mut random = Xoshiro256PlusPlus::seed_from_u64(SEED);
+    let is_as_large = |_: &usize| {
+        let swapped = differences.iter().map(|it| if random.random() { *it } else { -it });
+        swapped.sum::<f64>().abs() >= seen * (1.0 - 1e-9)
+    };
+    (0..RESAMPLES).filter(is_as_large).count() as f64 / RESAMPLES as f64
 }
 
 /// How often the sums differ as much if the trials of each load are dealt out anew. This needs no
@@ -254,8 +334,7 @@ fn pooled<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> (f64, f64) {
 }
 
 /// The degrees of freedom of the sum of the variances.
-fn freedom(cells: &[Cell]) -> Option<f64> {
-    let parts = variances(cells)?;
+fn freedom(parts: &[(f64, f64)]) -> Option<f64> {
     let sum: f64 = parts.iter().map(|(part, _)| part).sum();
     let squares: f64 = parts.iter().map(|(part, freedom)| part * part / (freedom + 2.0)).sum();
     (squares > 0.0).then(|| sum * sum / squares - 2.0)
@@ -337,7 +416,6 @@ pub fn holm(ps: &[f64]) -> Vec<(bool, f64)> {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use rand::RngExt;
     use std::collections::BTreeMap;
 
     /// Values as trials have them: normal in logarithms, with this deviation; with `stalls`, every
@@ -547,7 +625,7 @@ mod tests {
             |_| (0.5 + random.random::<f64>()) * [1.0, 40.0][usize::from(random.random_bool(0.15))];
         let differ = |_: &usize| {
             let [a, b] = [(); 2].map(|()| [(0..10).map(&mut trial).collect()]);
-            compare_sums(&a, &b).is_some_and(|it| it.p() < ALPHA)
+            compare_sums(&a, &b, false).is_some_and(|it| it.p() < ALPHA)
         };
         let called = (0..100).filter(differ).count();
         assert!(called <= 6, "{called}");
@@ -555,39 +633,84 @@ mod tests {
 
     #[test]
     fn one_bad_trial_does_not_make_the_other_choice_sure() {
-        let p = |a: [f64; 5], b: [f64; 5]| compare_sums(&[a.into()], &[b.into()]).map(|it| it.p());
+        let p = |a: [f64; 5], b: [f64; 5]| {
+            compare_sums(&[a.into()], &[b.into()], false).map(|it| it.p())
+        };
         let low = [0.4, 0.5, 0.5, 0.6, 0.5];
         assert!(p([0.5, 0.7, 0.4, 0.6, 80.0], low) > Some(ALPHA));
         assert!(p([0.0, 0.0, 0.0, 0.0, 80.0], low) > Some(ALPHA));
         let loads = |low: f64| [vec![low, 1.01 * low], vec![2.0 * low, 2.01 * low]];
-        assert!(compare_sums(&loads(20.0), &loads(1.0)).is_some_and(|it| it.p() < ALPHA));
+        assert!(compare_sums(&loads(20.0), &loads(1.0), false).is_some_and(|it| it.p() < ALPHA));
         assert!(p([15.0, 12.0, 18.0, 14.0, 20.0], low).is_some_and(|p| p < ALPHA));
     }
 
     #[test]
     fn one_small_count_among_zeros_does_not_hide_a_wide_gap() {
         let (few, many) = (vec![0.0, 0.0, 1.0, 0.0, 0.0], vec![99.0, 97.0, 105.0, 121.0, 98.0]);
-        assert!(compare_sums(&[few], &[many]).is_some_and(|it| it.p() < ALPHA / 2.0));
+        assert!(compare_sums(&[few], &[many], false).is_some_and(|it| it.p() < ALPHA / 2.0));
     }
 
     #[test]
     fn a_sum_that_is_one_trial_has_no_interval() {
         let [a, b] = [[0.0, 0.0, 1.0, 0.0, 0.0], [1.0, 0.0, 0.0, 0.0, 0.0]].map(|it| [it.into()]);
-        assert_eq!(compare_sums(&a, &b).unwrap().interval(ALPHA), (0.0, f64::INFINITY));
+        assert_eq!(compare_sums(&a, &b, false).unwrap().interval(ALPHA), (0.0, f64::INFINITY));
     }
 
     #[test]
     fn a_load_without_any_does_not_void_a_sum() {
         let few = [vec![0.0; 5], vec![9.0, 11.0, 10.0, 12.0, 8.0]];
         let many = [vec![1.0, 0.0, 2.0, 1.0, 1.0], vec![99.0, 97.0, 105.0, 101.0, 93.0]];
-        let found = compare_sums(&few, &many).unwrap();
+        let found = compare_sums(&few, &many, false).unwrap();
         assert!(found.p() < ALPHA && (found.ratio() - 0.1).abs() < 1e-9);
+    }
+
+    /// Student's data on two soporifics (1908), for which t is 4.062 with 9 degrees of freedom.
+    #[test]
+    fn pairs_give_the_t_of_their_differences() {
+        let first = [0.7, -1.6, -0.2, -1.2, -0.1, 3.4, 3.7, 0.8, 0.0, 2.0];
+        let second = [1.9, 0.8, 1.1, 0.1, -0.1, 4.4, 5.5, 1.6, 4.6, 3.4];
+        let [a, b] = [second, first].map(|it| [it.map(f64::exp).into()]);
+        let found = compare_pairs(&a, &b).unwrap();
+        assert!((found.difference / found.error - 4.062).abs() < 0.001);
+        assert!(found.p() < 0.003 && compare(&a, &b).unwrap().p() > ALPHA);
+        assert_eq!(compare_pairs(&a, &a).unwrap().interval(ALPHA), (1.0, 1.0));
+    }
+
+    #[test]
+    fn equal_choices_differ_in_at_most_5_of_100_paired_runs() {
+        let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+        for (loads, repeats) in [(1, 3), (1, 5), (1, 10), (3, 2), (2, 4)] {
+            let differ = |_: &usize| {
+                let mut factor = |width: f64| {
+                    (width * (0..12).map(|_| random.random::<f64>() - 0.5).sum::<f64>()).exp()
+                };
+                let luck = Vec::from_iter((0..loads * repeats).map(|_| factor(0.2)));
+                let [a, b] = [(); 2].map(|()| {
+                    let all = Vec::from_iter(luck.iter().map(|it| it * factor(0.1)));
+                    Vec::from_iter(all.chunks(repeats).map(<[f64]>::to_vec))
+                });
+                compare_pairs(&a, &b).unwrap().p() < ALPHA
+            };
+            // At a true rate of 5 %, more come about in one test of 500.
+            let count = (0..10_000).filter(differ).count();
+            println!("{loads} loads, {repeats} repeats: {count} of 10,000");
+            assert!(count <= 563, "{count}");
+        }
+    }
+
+    #[test]
+    fn the_interval_of_few_pairs_agrees_with_their_test() {
+        let a = [vec![1.0, 2.0, 4.0]];
+        for b in [[1.1, 2.22, 4.38], [40.0, 10.0, 20.0]] {
+            let found = compare_pairs(&a, &[b.into()]).unwrap();
+            assert!(found.p() < ALPHA && (found.interval(found.p()).1 - 1.0).abs() < 1e-3);
+        }
     }
 
     #[test]
     fn quantiles_of_students_t_are_those_of_the_tables() {
         for (freedom, known) in [(1.0, 12.706), (2.0, 4.303), (6.0, 2.447), (1e3, 1.962)] {
-            let found = Comparison { difference: 0.0, error: 1.0, freedom }.limit(ALPHA);
+            let found = limit(freedom, ALPHA);
             assert!((found - known).abs() < 0.001, "{found} with {freedom}");
         }
     }

@@ -51,7 +51,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     args.consent.admit((&source, &[]), &[], Use::Run)?;
     let (plan, _) = plan_experiment(&source, read_experiment(&source, &[])?, &[])?;
     let options = Options { out: args.out, keep_data: false, resume: None, build: BUILD };
-    let Some((summary, code)) = perform(&plan, &options)? else {
+    let Some((summary, code)) = perform(&plan.with_seeds_of(&before), &options)? else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));
     };
     if record_of(&summary).info.interrupted {

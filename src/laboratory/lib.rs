@@ -26,6 +26,7 @@
 //! * Nothing is left behind. The nodes die with the runner, however it ends, and their files are
 //!   removed. A run without a finished trial leaves no folder.
 //! * Everything random follows from the seed: records, operations, arrivals, the order of trials.
+//!   The choices of a repeat get the same random numbers.
 //!   A simulated trial repeats exactly. Real processes and disks do not.
 //! * Each trial has a cluster of its own, unless `fresh` says otherwise.
 //! * No trial disturbs the next one: paused nodes are resumed, and all answers are awaited.

@@ -9,7 +9,7 @@ all:
   outstanding: Requests in flight in a closed loop.
   repeat: Repeat number within the cell.
 trials.csv:
-  seed: Seed of the trial's keys, values and arrivals.
+  seed: Seed of the trial's keys, values and arrivals. The choices of a repeat share it.
   measured_s: Length of the measured phase.
   achieved_per_s: Acknowledgements per second during the measured phase, over all operation types.
   saturated: Whether the trial was [saturated](../testbed/results.md#trial-flags).

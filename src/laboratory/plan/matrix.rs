@@ -10,7 +10,6 @@ use super::{
     workload,
 };
 use crate::common::error::SpecError;
-use crate::common::seeds::mix;
 use crate::settings::axes::{
     Matrix, check_nothing_is_lost, coordinates, known_axis, path, set_faults,
 };
@@ -55,7 +54,8 @@ pub fn plan_experiment(
         notes.extend(stage::learn(source, &mut spec)?);
     }
     let drawn = random_faults::draw(source, &mut spec)?;
-    let cells = Planned::share_interval(cells(source, &spec, &extras, &mut notes, &mut doubts)?);
+    let mut cells = cells(source, &spec, &extras, &mut notes, &mut doubts)?;
+    Planned::share_interval(&mut cells);
     // Metrics may depend on the settings.
     cells.iter().for_each(|it| super::strategies::register_metrics(&it.outside_strategies()));
     let records = cells.first().map(|it| it.records);
@@ -67,8 +67,9 @@ pub fn plan_experiment(
     doubts.note(validate::commits(source, &cells, &spec.matrix))?;
     validate::prefixes(source, &cells, &spec.matrix)?;
     validate::repairs(source, &cells, &spec.matrix)?;
-    let draws_rings = rings::decide(source, &spec, &cells)?;
-    let cells = super::exclude::apply(source, rings::mix_swept_seeds(cells), &extras.exclude)?;
+    let draws_rings = rings::decide(source, &spec, &mut cells)?;
+    notes.extend(rings::notes(&cells));
+    let cells = super::exclude::apply(source, cells, &extras.exclude)?;
     let cells = only::of_backends(source, &spec, cells)?;
     design::check(source, &spec, &extras, &cells)?;
     let only = only::spelled_out(&cells, only);
@@ -81,13 +82,13 @@ pub fn plan_experiment(
     let name = |filter: &String| parts(filter).map(|it| it.0);
     spec.only.retain(|filter| only.iter().all(|it| name(it) != name(filter)));
     spec.only.extend(only);
-    let mut trials = repeated(source, &spec, &extras, cells)?;
-    rings::draw(&mut trials, draws_rings);
+    let trials = repeated(source, &spec, &extras, cells)?;
     doubts.warnings.extend(figures::check(source, &spec, &extras, &trials)?);
-    Ok((Plan { spec, extras, trials, drawn, draws_rings, notes }, doubts.warnings))
+    let plan = Plan { spec, extras, trials, drawn, draws_rings, notes, recorded_seeds: Vec::new() };
+    Ok((plan.with_seeds(), doubts.warnings))
 }
 
-/// The trials of all cells, in their order and with their seeds.
+/// The trials of all cells, in their order.
 fn repeated(
     source: &Source,
     spec: &Spec,
@@ -106,7 +107,6 @@ fn repeated(
         let due = cells.iter().filter(|it| repeat <= repeats_of(it));
         for mut planned in rounds::round(spec, due.cloned().collect(), repeat, repeats) {
             planned.cell.repeat = repeat;
-            planned.seed = mix(spec.seed, trials.len() as u64 + 1);
             trials.push(planned);
         }
     }
@@ -359,6 +359,7 @@ fn resolve(
         faults: spec.faults,
         measure,
         seed,
+        draws_ring: false,
         longest_interval_s: 0.0,
         extras,
     };

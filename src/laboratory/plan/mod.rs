@@ -30,9 +30,10 @@ pub mod queue;
 pub mod random_faults;
 pub mod reach;
 pub mod reuse;
-mod rings;
+pub mod rings;
 pub mod roles;
 mod rounds;
+mod seeds;
 pub mod shared_count;
 pub mod sites;
 pub mod splits;
@@ -46,6 +47,7 @@ pub use self::planned::Planned;
 
 use crate::settings::extras::ExperimentExtras;
 use crate::settings::spec::Spec;
+use quorate_report::trial::Cell;
 use std::collections::BTreeSet;
 
 /// Everything that will run, in order.
@@ -61,6 +63,8 @@ pub struct Plan {
     pub drawn: String,
     /// What existing servers have changed in the settings, as lines for the user.
     pub notes: BTreeSet<String>,
+    /// Of an older run that it replays, in the order of its trials.
+    pub recorded_seeds: Vec<(Cell, u64)>,
 }
 
 #[cfg(test)]

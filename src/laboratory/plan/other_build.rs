@@ -68,7 +68,8 @@ impl OtherBuild {
             // Whoever sees all trials repeats them.
             retry_disturbed: 0,
             noise_floor: false,
-            draw_rings: false,
+            // A ring that was drawn has its seed.
+            draw_rings: cell.draw_rings.filter(|draws| !draws),
             only: Vec::new(),
             ..cell.clone()
         };

@@ -35,7 +35,9 @@ pub struct Planned {
     pub faults: Vec<Fault>,
     pub measure: Vec<MeasureKind>,
     pub seed: u64,
-    /// Of syncs, in the whole matrix: see [`Planned::phases`].
+    /// Whether its seed decides who owns which key.
+    pub draws_ring: bool,
+    /// Of syncs, among all real cells: see [`Planned::phases`].
     pub longest_interval_s: f64,
     /// The open part of the settings, as its cell has them.
     pub extras: ExperimentExtras,
@@ -123,23 +125,35 @@ impl Planned {
         Phases { warm_up_s: asked.warm_up_s + drawn_s.iter().sum::<f64>(), ..asked }
     }
 
-    /// A turn of constant arrivals through all nodes and replicas, if there are faults.
+    /// A turn of constant arrivals through all nodes and one, two or three replicas, if there are
+    /// faults. N is a choice, and so must not move the requests against the faults.
     fn turn_s(&self) -> f64 {
         let is_regular = !self.faults.is_empty() && self.load.arrival == Arrivals::Constant;
-        let turn = f64::from(self.cluster.nodes) * f64::from(self.cell.n);
+        let turn = f64::from(self.cluster.nodes) * 6.0;
         match self.cell.mode {
             Mode::Open { rate } if is_regular => LONGEST_TURN_S.min(turn / rate),
             _ => 0.0,
         }
     }
 
-    /// Gives all cells the longest interval of syncs that a kill meets, so that they work alike.
-    pub(crate) fn share_interval(mut cells: Vec<Self>) -> Vec<Self> {
-        let at_risk = cells.iter().filter(|it| it.kills_lose_writes());
-        let syncs = at_risk.filter_map(|it| it.cluster.engine.sync());
-        let ms = syncs.filter(|it| it.0 == SyncPolicy::Interval).map(|it| it.1).max().unwrap_or(0);
-        cells.iter_mut().for_each(|it| it.longest_interval_s = ms as f64 / 1e3);
-        cells
+    /// The interval of syncs, if it decides what a kill loses.
+    fn risky_interval_ms(&self) -> Option<u64> {
+        let (policy, ms) = self.cluster.engine.sync()?;
+        (policy == SyncPolicy::Interval && self.kills_lose_writes()).then_some(ms)
+    }
+
+    /// Gives all real cells the longest interval of syncs that a kill meets, so that they work
+    /// alike. A simulated cell has [`Planned::sync_phase_us`] instead.
+    pub(crate) fn share_interval(cells: &mut [Self]) {
+        let real = Vec::from_iter(cells.iter_mut().filter(|it| it.backend == Backend::Processes));
+        let ms = real.iter().filter_map(|it| it.risky_interval_ms()).max().unwrap_or(0);
+        real.into_iter().for_each(|it| it.longest_interval_s = ms as f64 / 1e3);
+    }
+
+    /// A drawn instant within the interval of syncs, at which simulated disks synchronise.
+    pub(crate) fn sync_phase_us(&self) -> Option<u64> {
+        let share: f64 = SplitMix64::seed_from_u64(self.seed.rotate_left(32)).random();
+        Some((share * 1e3 * self.risky_interval_ms()? as f64) as u64)
     }
 
     /// Names a `sync_interval_ms` that was set, and that no cell uses.

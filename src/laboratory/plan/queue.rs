@@ -40,9 +40,7 @@ impl<'a> Queue<'a> {
         if self.ahead().is_empty()
             && let Some(batch) = self.batches.next()
         {
-            for trial in batch {
-                self.work.push(self.plan.afresh(trial, self.work.len()));
-            }
+            self.work.extend(batch);
             self.allow_retries();
         }
     }
@@ -109,21 +107,25 @@ impl<'a> Queue<'a> {
         *count = ((*count as f64 * times).round() as u64).max(1);
         (next.cell.repeat, next.load.rate) = (repeat, Some(rate));
         next.cell.mode = next.load.offered(spec.phases.measure_s);
-        self.work.push(self.plan.afresh(next, self.work.len()));
+        self.work.push(self.plan.seeded(next, 0));
     }
 
     /// Puts a disturbed trial at the end of the work, where the disturbance may be over.
     fn repeat_disturbed(&mut self, trial: &TrialRecord, planned: &Planned) {
         let retries = self.plan.spec.retry_disturbed as usize;
-        let runs = self.work.iter().filter(|other| other.cell == planned.cell).count();
+        let runs = self.runs_of(planned);
         if trial.is_disturbed() && runs <= retries && self.work.len() < self.most {
             self.retry(planned);
         }
     }
 
+    fn runs_of(&self, planned: &Planned) -> usize {
+        self.work.iter().filter(|other| other.cell == planned.cell).count()
+    }
+
     fn retry(&mut self, planned: &Planned) {
         self.retries.push(self.work.len());
-        self.work.push(self.plan.afresh(planned.clone(), self.work.len()));
+        self.work.push(self.plan.seeded(planned.clone(), self.runs_of(planned)));
     }
 }
 

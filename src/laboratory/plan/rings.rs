@@ -1,26 +1,22 @@
 //! Who owns what is a matter of chance, and may decide a comparison of partitionings.
 
-use super::{Plan, Planned};
+use super::Planned;
 use crate::common::error::SpecError;
-use crate::common::seeds::mix;
 use crate::settings::faults::Fault;
 use crate::settings::faults::node::Node;
 use crate::settings::parse::Source;
-use crate::settings::spec::Spec;
+use crate::settings::spec::{Backend, Spec};
 use quorate_report::trial::Mode;
 use quorate_strategies::Choice;
 use quorate_strategies::partitioning::Partitioning;
 use std::collections::BTreeSet;
 
 const SEED: &str = "seed";
+/// Seeds of `vnodes` that are closer than this give nearly the same tokens to other nodes.
+const CLOSE: u64 = 1 << 16;
 
-/// Whether each trial gets another ring: if partitionings are compared, and none has a seed.
-/// None: the ring is not expected to decide.
-fn are_drawn(cells: &[Planned]) -> Option<bool> {
-    let all = || cells.iter().map(|it| &it.cluster.strategies.partitioning);
-    if all().any(|it| Some(it) != all().next()) {
-        return Some(!have_seeds(cells) && !cells.iter().any(has_fixed_slots));
-    }
+/// Whether chance would decide a comparison of these cells, if they kept their rings.
+fn may_decide(cells: &[Planned]) -> bool {
     // Which keys a fault or a slow link hits differs much from ring to ring. Even if all nodes own
     // a key, the ring says which of them are asked first.
     let hits_some_keys = |it: &Planned| {
@@ -32,66 +28,79 @@ fn are_drawn(cells: &[Planned]) -> Option<bool> {
             || it.cluster.centers().len() > 1;
         has_load && is_uneven && it.cluster.nodes > 1
     };
-    cells.iter().any(hits_some_keys).then_some(false)
+    compare_partitionings(cells) || cells.iter().any(hits_some_keys)
+}
+
+fn compare_partitionings(cells: &[Planned]) -> bool {
+    let all = || cells.iter().map(|it| &it.cluster.strategies.partitioning);
+    all().any(|it| Some(it) != all().next())
 }
 
 fn has_fixed_slots(cell: &Planned) -> bool {
     ["redis_cluster", "valkey_cluster"].contains(&cell.target.name())
 }
 
-fn have_seeds(cells: &[Planned]) -> bool {
-    let seed = |it: &Planned| it.cluster.strategies.partitioning.settings().get(SEED).cloned();
-    cells.iter().filter_map(seed).any(|seed| seed != 0)
+/// Whether a `seed` of the partitioning names the ring. The default of 0 names none.
+fn names_ring(cell: &Planned) -> bool {
+    cell.cluster.strategies.partitioning.settings().get(SEED).is_some_and(|seed| seed != 0)
 }
 
-/// [`are_drawn`], or what the experiment asks for.
-pub fn decide(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<Option<bool>, SpecError> {
-    if spec.draw_rings && have_seeds(cells) {
+/// Marks the cells that get another ring in each repeat, and says whether all do. None: they do
+/// not, and the ring is not expected to decide. For a simulated cell, no other cell matters.
+pub fn decide(
+    source: &Source,
+    spec: &Spec,
+    cells: &mut [Planned],
+) -> Result<Option<bool>, SpecError> {
+    let is_asked = spec.draw_rings == Some(true);
+    if is_asked && cells.iter().any(names_ring) {
         let message = "would replace the ring that a `seed` of the partitioning names; allowed: \
                        one of the two";
         return Err(source.error("draw_rings", message));
     }
-    if spec.draw_rings && cells.iter().any(has_fixed_slots) {
+    if is_asked && cells.iter().any(has_fixed_slots) {
         let message = "`redis_cluster` places keys by their names alone; allowed: without it, and \
                        with several values of `workload.key_prefix`";
         return Err(source.error("draw_rings", message));
     }
-    Ok(spec.draw_rings.then_some(true).or(are_drawn(cells)))
-}
-
-impl Plan {
-    /// A trial that is added at this place of a run, with a seed and a ring of its own.
-    pub fn afresh(&self, mut trial: Planned, place: usize) -> Planned {
-        trial.seed = mix(self.spec.seed, place as u64 + 1);
-        draw(std::slice::from_mut(&mut trial), self.draws_rings);
-        trial
+    let on_processes = compare_partitionings(cells)
+        && !cells.iter().any(|it| names_ring(it) || has_fixed_slots(it));
+    for cell in cells.iter_mut() {
+        let by_default = cell.backend == Backend::Simulation || on_processes;
+        cell.draws_ring = spec.draw_rings.unwrap_or(by_default) && !names_ring(cell);
     }
+    let all_draw = cells.iter().all(|it| it.draws_ring);
+    Ok((all_draw || may_decide(cells)).then_some(all_draw))
 }
 
-/// Gives each trial another ring, if [`decide`] has said so. No two may share one: the statistics
-/// take trials as independent.
-pub fn draw(trials: &mut [Planned], are_drawn: Option<bool>) {
-    for Planned { cluster, seed, .. } in trials.iter_mut().filter(|_| are_drawn == Some(true)) {
-        set_seed(&mut cluster.strategies.partitioning, *seed >> 32);
-    }
-}
-
-/// Makes the rings of a sweep over `vnodes` seeds independent. Small seeds give nearly the same
-/// tokens to other nodes, which would understate the variance. Seed 0 keeps the default ring, and
-/// an experiment with a single seed keeps the ring that a cluster with this seed has.
-pub fn mix_swept_seeds(mut cells: Vec<Planned>) -> Vec<Planned> {
+/// What a sweep over the seeds of rings may not be expected to do.
+pub fn notes(cells: &[Planned]) -> impl Iterator<Item = String> {
     let seed_of = |it: &Planned| {
         let choice = &it.cluster.strategies.partitioning;
         choice.settings().get(SEED)?.as_u64().filter(|_| choice.name() == "vnodes")
     };
-    if BTreeSet::from_iter(cells.iter().filter_map(seed_of)).len() > 1 {
-        for cell in &mut cells {
-            if let Some(seed @ 1..) = seed_of(cell) {
-                set_seed(&mut cell.cluster.strategies.partitioning, mix(seed, 0) >> 32);
-            }
-        }
+    let seeds = BTreeSet::from_iter(cells.iter().filter(|it| !it.draws_ring).filter_map(seed_of));
+    let are_close = seeds.iter().zip(seeds.iter().skip(1)).any(|(low, high)| high - low < CLOSE);
+    let close = "note: `vnodes` seeds this close give nearly the same tokens to other nodes; for \
+                 independent rings, use `repeats` and `draw_rings: true`";
+    let is_mixed = cells.iter().any(names_ring) && cells.iter().any(|it| it.draws_ring);
+    let mixed = "note: a partitioning with the default `seed: 0` gets another ring in each \
+                 repeat; `draw_rings: false` keeps its ring";
+    are_close.then_some(close).into_iter().chain(is_mixed.then_some(mixed)).map(String::from)
+}
+
+/// Gives a trial the ring that follows from its seed, if it draws one.
+pub fn draw(trial: &mut Planned) {
+    if trial.draws_ring {
+        set_seed(&mut trial.cluster.strategies.partitioning, trial.seed >> 32);
     }
-    cells
+}
+
+/// Gives a trial that would draw its ring the default one.
+pub fn keep_default(trial: &mut Planned) {
+    if std::mem::take(&mut trial.draws_ring) {
+        set_seed(&mut trial.cluster.strategies.partitioning, 0);
+    }
 }
 
 fn set_seed(choice: &mut Choice<Partitioning>, seed: u64) {

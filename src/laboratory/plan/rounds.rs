@@ -44,7 +44,7 @@ fn group(cells: Vec<Planned>, is_shuffled: bool) -> Vec<Vec<Planned>> {
 }
 
 impl Plan {
-    /// The trials of each entry of `added_repeats`. They get their seeds when they have a place.
+    /// The trials of each entry of `added_repeats`.
     pub fn added(&self) -> Vec<Vec<Planned>> {
         let cells = Vec::from_iter(self.trials.iter().filter(|it| it.cell.repeat == 1).cloned());
         let planned = self.trials.iter().map(|it| it.cell.repeat).max().unwrap_or(1);
@@ -56,7 +56,7 @@ impl Plan {
                 for mut trial in round(&self.spec, cells.clone(), planned + added, planned + added)
                 {
                     trial.cell.repeat = self.spec.repeats_on(trial.backend) + added;
-                    trials.push(trial);
+                    trials.push(self.seeded(trial, 0));
                 }
             }
             for_priming(&self.spec, &self.extras, trials)

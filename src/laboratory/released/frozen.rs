@@ -49,14 +49,16 @@ pub struct Planned {
     pub faults: Vec<Fault>,
     pub measure: Vec<MeasureKind>,
     pub seed: u64,
-    /// Of syncs, in the whole matrix: see [`Planned::phases`].
+    /// Whether its seed decides who owns which key.
+    pub draws_ring: bool,
+    /// Of syncs, among all real cells: see [`Planned::phases`].
     pub longest_interval_s: f64,
 }
 
 /// Everything that will run, in order.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// Whether each trial gets another ring. None: the ring is not expected to decide.
+    /// Whether each repeat gets another ring. None: the ring is not expected to decide.
     pub draws_rings: Option<bool>,
     pub spec: Spec,
     pub trials: Vec<Planned>,
@@ -159,6 +161,7 @@ macro_rules! planned {
             load: $from.load,
             measure: $from.measure,
             seed: $from.seed,
+            draws_ring: $from.draws_ring,
             longest_interval_s: $from.longest_interval_s,
             $($rest)*
         }
@@ -192,12 +195,13 @@ impl Plan {
             trials: self.trials.iter().map(open).collect(),
             drawn: self.drawn.clone(),
             notes: all.notes.clone(),
+            recorded_seeds: Vec::new(),
         }
     }
 }
 
 pub fn close_plan(source: &Source, it: plan::Plan) -> Result<ExperimentPlan, SpecError> {
-    let plan::Plan { draws_rings, spec, extras: experiment, trials, drawn, notes } = it;
+    let plan::Plan { draws_rings, spec, extras: experiment, trials, drawn, notes, .. } = it;
     let by_labels = trials.iter().map(|it| (labels(&it.cell), it.extras.clone())).collect();
     let close =
         |it: plan::Planned| close_faults(source, &it.faults).map(|all| Planned::of(it, all));

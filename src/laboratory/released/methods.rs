@@ -152,11 +152,6 @@ impl Planned {
 }
 
 impl Plan {
-    /// A trial that is added at this place of a run, with a seed and a ring of its own.
-    pub fn afresh(&self, trial: Planned, place: usize) -> Planned {
-        Planned::of(self.open().afresh(trial.open(), place), trial.faults)
-    }
-
     /// What seems a slip, if that is known before the run begins.
     pub fn warning(&self) -> Option<String> {
         self.open().warning()

@@ -42,7 +42,9 @@ pub(super) fn targets(plan: &Plan) -> Vec<Target> {
 /// `5 nodes, N=3, 1,000 records, …`, and then each setting that is not the default. What
 /// only some workloads or lists of faults have follows under their names.
 pub(super) fn describe(plan: &Plan) -> String {
-    let trials = &plan.trials;
+    // The seed of a drawn ring is no setting.
+    let mut trials = plan.trials.clone();
+    trials.iter_mut().for_each(crate::plan::rings::keep_default);
     let some_sync = trials.iter().any(Planned::syncs_always);
     let of = |workload: Option<&String>| {
         let own = trials.iter().filter(|it| workload.is_none_or(|name| it.cell.workload == *name));
@@ -296,13 +298,13 @@ mod tests {
     }
 
     #[test]
-    fn no_two_trials_share_a_drawn_ring() {
+    fn only_the_choices_of_one_repeat_and_load_share_a_drawn_ring() {
         let text = "{name: x, question: y, repeats: 2, draw_rings: true, \
                     matrix: {rate: [8, 9], quorum: [[1, 3], [2, 2]]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
         let plan = crate::plan::of_file(&source);
         let rings = plan.trials.iter().map(|it| json!(it.cluster.strategies).to_string());
-        assert_eq!(rings.collect::<BTreeSet<_>>().len(), 8);
+        assert_eq!(rings.collect::<BTreeSet<_>>().len(), 4);
     }
 
     #[test]
@@ -314,6 +316,8 @@ mod tests {
         };
         let fault = "faults: [{disk: {node: 1, full: true, at_s: 0}}]";
         assert_eq!(of("cluster: {nodes: 5}"), None);
+        assert_eq!(of("backend: simulation"), Some(true));
+        assert_eq!(of(&format!("backend: simulation, {fault}, draw_rings: false")), Some(false));
         assert_eq!(of(&format!("cluster: {{nodes: 3}}, {fault}")), Some(false));
         assert_eq!(of(&format!("cluster: {{nodes: 5}}, {fault}")), Some(false));
         assert_eq!(of(&format!("cluster: {{nodes: 5}}, {fault}, draw_rings: true")), Some(true));

@@ -35,7 +35,8 @@ pub struct Spec<F = Fault> {
     /// 1 if one is violated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Conditions>,
-    /// Every random choice of the load and of the order of trials follows from it.
+    /// Every random choice of the load and of the order of trials follows from it. The choices of
+    /// one repeat get the same requests.
     #[serde(default = "one_seed")]
     pub seed: u64,
     #[serde(default)]
@@ -105,10 +106,11 @@ pub struct Spec<F = Fault> {
     /// than theirs.
     #[serde(default, skip_serializing_if = "is_false")]
     pub noise_floor: bool,
-    /// Vary the partitioning `seed` per trial, so that results do not depend on one token
-    /// placement.
-    #[serde(default, skip_serializing_if = "is_false")]
-    pub draw_rings: bool,
+    /// Vary the partitioning `seed` per repeat and load, so that results do not depend on one token
+    /// placement. Default: true in simulation or if partitionings are compared, unless the
+    /// partitioning has a `seed` other than 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draw_rings: Option<bool>,
     /// Maximum number of trials. Default: 1,000.
     #[serde(default = "most_trials", skip_serializing_if = "is_most_trials")]
     #[schemars(range(min = 1))]

@@ -1,6 +1,7 @@
 //! The observations of one metric in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
+use crate::collect::grouped;
 use crate::metric::Metric;
 use crate::number::{self, mean};
 use crate::record::TrialRecord;
@@ -146,7 +147,7 @@ pub(super) struct Change {
 }
 
 impl Change {
-    fn of(metric: &Metric, name: &str, old: &Vec<f64>, new: &Vec<f64>) -> Change {
+    fn of(metric: &Metric, name: &str, old: &Vec<f64>, new: &Vec<f64>, are_paired: bool) -> Change {
         let means = [mean(old), mean(new)];
         let [from, to] = [old, new].map(|cell| number::spread(cell).unwrap_or_default());
         let [a, b] = [old, new].map(|it| (it.iter().filter(|it| **it > 0.0).count(), it.len()));
@@ -154,7 +155,7 @@ impl Change {
         let alone = alone.or((b.0 == 0 && fisher(a, b) <= SELDOM).then_some(0.0));
         Change {
             means,
-            test: metric.compare(from_ref(new), from_ref(old)).filter(|_| old != new),
+            test: metric.compare(from_ref(new), from_ref(old), are_paired).filter(|_| old != new),
             extremes: alone.map_or([to.0 / from.1, to.1 / from.0], |ratio| [ratio; 2]),
             chance: alone.map_or(fisher((b.1, b.1), (0, a.1)), |_| SELDOM),
             most: from.1.max(to.1),
@@ -176,6 +177,23 @@ impl Change {
     pub fn interval(&self, alpha: f64) -> [f64; 2] {
         self.test.as_ref().map_or([self.ratio(); 2], |it| it.interval(alpha).into())
     }
+}
+
+/// The choices of a run share their seeds, so their cells are not independent. This makes one of
+/// the cells in each list of `alike`, and keeps the mean of all.
+fn merged(metric: &Metric, cells: &[Vec<f64>], alike: &[Vec<usize>]) -> Vec<Vec<f64>> {
+    if alike.len() == cells.len() {
+        return cells.to_vec();
+    }
+    let weight = alike.len() as f64 / cells.len() as f64;
+    let of_trial = |own: &[usize], trial: usize| {
+        let values = own.iter().map(|cell| cells[*cell][trial]);
+        match metric.adds_up() {
+            true => weight * values.sum::<f64>(),
+            false => (weight * values.map(f64::ln).sum::<f64>()).exp(),
+        }
+    };
+    alike.iter().map(|own| (0..cells[own[0]].len()).map(|it| of_trial(own, it)).collect()).collect()
 }
 
 /// The cells of both runs, each run at one end of its bounds.
@@ -200,9 +218,13 @@ impl Sides {
         share: f64,
     ) -> Sides {
         let (mut before, mut after, mut cells) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut all_paired, mut seeds) = (true, Vec::new());
         for Pair { name, samples, .. } in pairs {
             if let Some((old, new)) = samples[0].bounded(ends[0]).zip(samples[1].bounded(ends[1])) {
-                cells.push(Change::of(metric, name, &old, &new));
+                let are_paired = samples[0].is_paired_with(&samples[1]);
+                all_paired &= are_paired;
+                seeds.push(samples.each_ref().map(|it| &it.seeds));
+                cells.push(Change::of(metric, name, &old, &new, are_paired));
                 before.push(old);
                 after.push(new);
             }
@@ -217,7 +239,9 @@ impl Sides {
             let each = run.iter().map(|it| middle(it));
             middle(&Vec::from_iter(each.filter(|it| *it > 0.0 || !metric.is_of_events())))
         });
-        let test = metric.compare(&after, &before).filter(|_| zeros_agree(&after, &before));
+        let alike = grouped(0..cells.len(), |cell| seeds[*cell]);
+        let [old, new] = [&before, &after].map(|run| merged(metric, run, &alike));
+        let test = metric.compare(&new, &old, all_paired).filter(|_| zeros_agree(&after, &before));
         Sides { cells, test, means, has_zeros, share }
     }
 

@@ -6,7 +6,7 @@ use crate::collect::distinct;
 use crate::number;
 use crate::record::{TrialRecord, Value, deciding, is_kind, kinds_of, usage};
 use quorate_checks::statistics::{
-    Comparison, compare, compare_sums, mean_interval, median_interval, zeros_agree,
+    Comparison, compare, compare_pairs, compare_sums, mean_interval, median_interval, zeros_agree,
 };
 
 /// The share of operations that may fail by default.
@@ -180,12 +180,21 @@ impl Metric {
     }
 
     /// [`compare`], if both sides have enough repeats for this metric. More loads are no repeats.
-    pub(crate) fn compare(&self, a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
+    pub(crate) fn compare(
+        &self,
+        a: &[Vec<f64>],
+        b: &[Vec<f64>],
+        are_paired: bool,
+    ) -> Option<Comparison> {
         let has_enough =
             |cells: &[Vec<f64>]| cells.iter().any(|it| it.len() >= self.least_trials());
         let has_ratio = a.iter().chain(b).flatten().all(|it| *it >= 0.0);
         (has_ratio && has_enough(a) && has_enough(b) && (!self.is_of_events() || zeros_agree(a, b)))
-            .then(|| if self.adds_up() { compare_sums(a, b) } else { compare(a, b) })?
+            .then(|| match are_paired {
+                _ if self.adds_up() => compare_sums(a, b, are_paired),
+                true => compare_pairs(a, b),
+                false => compare(a, b),
+            })?
     }
 }
 
@@ -198,6 +207,6 @@ mod tests {
     fn a_detector_does_not_win_by_varying_more() {
         let [wide, narrow] = [[0.1, 2.1], [0.9, 1.0]].map(|it| [it.repeat(20)]);
         let time = Metric::parse("detection_time_s").unwrap();
-        assert!(time.compare(&wide, &narrow).unwrap().ratio() > 1.1);
+        assert!(time.compare(&wide, &narrow, false).unwrap().ratio() > 1.1);
     }
 }

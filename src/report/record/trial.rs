@@ -226,6 +226,7 @@ pub struct Trial {
     /// `001`, `002` … in the order of execution; names the trial's folder.
     pub id: String,
     pub cell: Cell,
+    /// Trials of different choices with the same seed are a pair.
     pub seed: u64,
     /// How many were loaded. 0 in older results.
     #[serde(default)]
@@ -384,7 +385,7 @@ pub struct RunInfo {
     /// By the label of a strategy on an axis: its settings that the label leaves out.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub tuned: BTreeMap<String, String>,
-    /// Whether each trial has another ring. None: the ring is not expected to decide.
+    /// Whether each repeat has another ring. None: the ring is not expected to decide.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draws_rings: Option<bool>,
     pub targets: Vec<Target>,

@@ -116,7 +116,7 @@ impl Figure {
 
     /// Compares two sides, if both have enough repeats for this figure. More loads are no repeats.
     pub fn compare(&self, a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
-        self.metric().compare(a, b)
+        self.metric().compare(a, b, false)
     }
 
     /// What several trials had together: their median, or the mean of rare events.

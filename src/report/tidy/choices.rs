@@ -82,7 +82,8 @@ impl<'a> Load<'a> {
     }
 }
 
-fn is_world(label: &str) -> bool {
+/// Whether the setting with this path belongs to the load, and not to the choice.
+pub fn is_world(label: &str) -> bool {
     WORLD.contains(&label.split('.').next().unwrap_or(label))
         && !label.split('.').take(2).any(|part| CLIENT.contains(&part))
         && !label.split('.').any(|part| PATIENCE.contains(&part))

@@ -150,7 +150,9 @@ fn sample(limit: &Limit, trials: &[&TrialRecord]) -> Sample {
         }
     };
     let untested = Sample::of(&limit.metric, trials, 0.0).untested;
-    Sample { bounds: trials.iter().filter_map(observe).collect(), untested }
+    let mut sample = Sample { untested, ..Sample::default() };
+    trials.iter().filter_map(|it| Some((it, observe(it)?))).for_each(|it| sample.push(it.0, it.1));
+    sample
 }
 
 /// The bounds that stand for all trials of a cell.

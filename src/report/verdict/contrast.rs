@@ -19,16 +19,31 @@ const GAP: f64 = 1.05;
 /// The values of one choice: a list of trials for each load.
 type Values = [Vec<f64>];
 
+/// Which trials had the same luck.
+#[derive(Clone, Copy)]
+struct Luck {
+    /// So many loads, which count as one.
+    loads: usize,
+    /// Those of the two choices, pair by pair.
+    is_paired: bool,
+}
+
+impl Luck {
+    fn of_one_load(self) -> Luck {
+        Luck { loads: 1, ..self }
+    }
+}
+
 /// The p-value for "`high` is above `low`"; 1 if it is not. None: too few trials for a test.
-/// `shared` loads had the same luck, and count as one.
-fn exceeds(metric: &Metric, high: &Values, low: &Values, shared: usize) -> Option<f64> {
+fn exceeds(metric: &Metric, high: &Values, low: &Values, luck: Luck) -> Option<f64> {
     // The order of two means stays the same if all values are moved above zero.
     if let Some((least @ ..0.0, most)) = number::spread(&[high, low].concat().concat()) {
         let by = (most - least).max(-least) - least;
         let [high, low] = [high, low].map(|it| changed(it, |value| value + by));
-        return exceeds(metric, &high, &low, shared);
+        return exceeds(metric, &high, &low, luck);
     }
-    let tested = metric.compare(high, low).map(|it| it.with_shared_luck(shared));
+    let tested =
+        metric.compare(high, low, luck.is_paired).map(|it| it.with_shared_luck(luck.loads));
     let by_means = tested.map(|it| if it.difference > 0.0 { it.p() } else { 1.0 });
     let loads = || high.iter().zip(low);
     let is_apart = |by: f64| loads().all(|(a, b)| a.iter().all(|a| b.iter().all(|b| *a > by * b)));
@@ -60,9 +75,12 @@ fn changed(values: &Values, change: impl Fn(f64) -> f64) -> Vec<Vec<f64>> {
 }
 
 /// The p-value for "`high` is not below `low` by more than this share, at any load".
-fn is_near(metric: &Metric, high: &Values, low: &Values, tolerance: f64) -> f64 {
+fn is_near(metric: &Metric, high: &Values, low: &Values, tolerance: f64, luck: Luck) -> f64 {
     let high = changed(high, |value| value + value.abs() * tolerance);
-    let each = high.iter().zip(low).map(|(a, b)| exceeds(metric, from_ref(a), from_ref(b), 1));
+    let each = high
+        .iter()
+        .zip(low)
+        .map(|(a, b)| exceeds(metric, from_ref(a), from_ref(b), luck.of_one_load()));
     each.map(|p| p.unwrap_or(1.0)).fold(0.0, f64::max)
 }
 
@@ -163,16 +181,17 @@ impl Contrast {
             return Contrast::open(reason);
         }
         let in_a_row = metric.is_timed() && sides.iter().all(|it| ran_in_a_row(&it.concat()));
-        let shared = if in_a_row { pairs.len() } else { 1 };
+        let is_paired = pairs.iter().all(|[a, b]| a.is_paired_with(b));
+        let luck = Luck { loads: if in_a_row { pairs.len() } else { 1 }, is_paired };
         let values =
             [0, 1].map(|side| Vec::from_iter(pairs.iter().map(|it| it[side].each(|it| it.value))));
         let (upper, lower) = if goal.order == Order::Highest { (0, 1) } else { (1, 0) };
         let highs = pairs.iter().map(|it| it[lower].bounded(|it| it.high)).collect();
         let lows = Vec::from_iter(pairs.iter().map(|it| it[upper].each(|it| it.low)));
         let bounds: Option<(_, Vec<_>)> = Some(lows).zip(highs);
-        let p = bounds.as_ref().and_then(|(high, low)| exceeds(metric, high, low, shared));
+        let p = bounds.as_ref().and_then(|(high, low)| exceeds(metric, high, low, luck));
         let tie = bounds.filter(|_| tolerance > 0.0 && unfair(metric, sides).is_none());
-        let measured = exceeds(metric, &values[upper], &values[lower], shared);
+        let measured = exceeds(metric, &values[upper], &values[lower], luck);
         let censoring = pairs
             .iter()
             .find_map(|it| it[lower].censoring(|it| it.high).or(it[upper].censoring(|it| it.low)));
@@ -192,18 +211,19 @@ impl Contrast {
         // A value that is only a lower bound is not shown to be below another.
         let mut finished = (0..pairs.len()).filter(|load| pairs[*load][upper].unfinished() == 0);
         let is_reversed = finished.any(|load| {
-            exceeds(metric, from_ref(&values[lower][load]), from_ref(&values[upper][load]), 1)
+            let [high, low] = [lower, upper].map(|side| from_ref(&values[side][load]));
+            exceeds(metric, high, low, luck.of_one_load())
                 .is_some_and(|p| p <= ALPHA / pairs.len() as f64)
         });
         let veto =
             (is_reversed && pairs.len() > 1).then_some(Reason::Reversal).or(unfair(metric, sides));
         let (estimate, range) =
-            if is_unfinished || has_failed { (None, None) } else { size(metric, &pairs) };
+            if is_unfinished || has_failed { (None, None) } else { size(metric, &pairs, luck) };
         Contrast {
             p: p.zip(measured).filter(|_| veto.is_none()).map_or(1.0, |(a, b)| a.max(b)),
-            p_of_tie: tie.map_or(1.0, |(high, low)| is_near(metric, &high, &low, tolerance)),
+            p_of_tie: tie.map_or(1.0, |(high, low)| is_near(metric, &high, &low, tolerance, luck)),
             reason: veto.unwrap_or(reason),
-            estimate: estimate.map(|it| it.with_shared_luck(shared)),
+            estimate,
             range,
             is_of_brackets: false,
         }
@@ -225,16 +245,14 @@ impl Contrast {
 }
 
 /// The rival's values over the leader's, with a model and without one.
-fn size(metric: &Metric, pairs: &[[Sample; 2]]) -> (Option<Comparison>, Option<Ratio>) {
+fn size(metric: &Metric, pairs: &[[Sample; 2]], luck: Luck) -> (Option<Comparison>, Option<Ratio>) {
     // The middle of two bounds is no measurement, so it gives no confidence interval.
     let is_bracketed = pairs.iter().flatten().any(Sample::is_bracketed);
     let values = |it: &Sample| if is_bracketed { it.both_ends() } else { it.each(|it| it.value) };
     let [own, other] = [0, 1].map(|side| Vec::from_iter(pairs.iter().map(|it| values(&it[side]))));
     let has_ratio = own.iter().chain(&other).flatten().all(|it| *it >= 0.0);
-    (
-        metric.compare(&other, &own).filter(|_| !is_bracketed),
-        range(&other, &own).filter(|_| has_ratio),
-    )
+    let found = metric.compare(&other, &own, luck.is_paired).filter(|_| !is_bracketed);
+    (found.map(|it| it.with_shared_luck(luck.loads)), range(&other, &own).filter(|_| has_ratio))
 }
 
 /// The samples at each load, except where neither side has anything but zero.
@@ -242,10 +260,14 @@ fn pairs(goal: &Goal, table: &Grid<'_>, sides: [&[Vec<&TrialRecord>]; 2]) -> Vec
     let metric = &goal.metric;
     let pair = |(a, b): (&Vec<&TrialRecord>, &Vec<&TrialRecord>)| {
         if table.is_steadied(metric) {
-            let exact = |cell: &[&TrialRecord]| {
-                table.values(metric, cell).into_iter().map(Bounds::exact).collect()
-            };
-            return [a, b].map(|cell| Sample { bounds: exact(cell), untested: None });
+            return [a, b].map(|cell| {
+                let mut sample = Sample::default();
+                for trial in metric.counted(cell) {
+                    let Some(value) = table.value(metric, trial) else { continue };
+                    sample.push(trial, Bounds::exact(value));
+                }
+                sample
+            });
         }
         // Against a side without any events, the other's trials without events count as well.
         let has_none = metric.is_clean(a) || metric.is_clean(b);

@@ -17,6 +17,7 @@
 //! # Invariants
 //!
 //! * The trial is the statistical unit, because the requests of one trial are not independent.
+//! * Trials are compared in pairs only where their recorded seeds say that they are pairs.
 //! * Wider bounds can withhold a verdict. They never make another choice win.
 //! * Text is output only: nothing in `render` or `warnings` affects an outcome.
 //!

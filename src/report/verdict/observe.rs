@@ -16,6 +16,7 @@ use crate::metric::{
 };
 use crate::number;
 use crate::record::{ALL, Impact, LATE_MS, Mode, STALL_US, TrialRecord, Value, kinds_of, usage};
+use std::collections::BTreeSet;
 
 /// No upper bound. It is finite, so that it counts in a median.
 pub(super) const UNBOUNDED: f64 = 1e15;
@@ -71,6 +72,8 @@ impl Bounds {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Sample {
     pub bounds: Vec<Bounds>,
+    /// That of the trial behind each of `bounds`.
+    pub seeds: Vec<u64>,
     /// Why the cell cannot show that the metric is good. It can still show that it is bad.
     pub untested: Option<Reason>,
 }
@@ -78,15 +81,25 @@ pub(crate) struct Sample {
 impl Sample {
     /// `censored` is the part of the failed requests, 0 to 1, that may have been the slowest.
     pub fn of(metric: &Metric, trials: &[&TrialRecord], censored: f64) -> Sample {
-        let mut sample = Sample { bounds: Vec::new(), untested: too_small(metric, trials) };
+        let mut sample = Sample { untested: too_small(metric, trials), ..Sample::default() };
         for trial in trials.iter().filter(|it| metric.applies_to(it)) {
             match observe(metric, trial, censored) {
-                Some(bounds) => sample.bounds.push(bounds),
+                Some(bounds) => sample.push(trial, bounds),
                 None if trial.cut => {}
                 None => sample.untested = Some(Reason::NotMeasured),
             }
         }
         sample
+    }
+
+    pub fn push(&mut self, trial: &TrialRecord, bounds: Bounds) {
+        self.bounds.push(bounds);
+        self.seeds.push(trial.seed);
+    }
+
+    /// Whether each trial has a seed of its own, which the other's trial at its place shares.
+    pub fn is_paired_with(&self, other: &Sample) -> bool {
+        self.seeds == other.seeds && BTreeSet::from_iter(&self.seeds).len() == self.seeds.len()
     }
 
     pub fn each(&self, end: fn(&Bounds) -> f64) -> Vec<f64> {

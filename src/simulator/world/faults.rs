@@ -219,6 +219,12 @@ impl World {
         self.machines.iter_mut().for_each(|it| it.disk.is_volatile = true);
     }
 
+    /// Disks with `sync: interval` synchronise so long after each multiple of the interval, which
+    /// must be longer. None: one interval after their first unsynchronised write.
+    pub fn set_sync_phase_us(&mut self, phase_us: Option<u64>) {
+        self.sync_phase_us = phase_us;
+    }
+
     /// Lets a running node tell its peers that it is about to end, as it does after SIGTERM.
     pub fn announce_stop(&mut self, id: NodeId) {
         if self.process_mut(id).is_ok_and(|process| process.paused.is_none()) {

@@ -205,6 +205,7 @@ pub struct World {
     cpu_us_per_message: Option<u64>,
     /// Whether each disk serves one read at a time.
     has_serial_reads: bool,
+    sync_phase_us: Option<u64>,
     log: Log,
     /// None: no page is being made.
     pub(crate) recorder: Option<Box<Recorder>>,
@@ -295,6 +296,7 @@ impl World {
             packets: Vec::new(),
             cpu_us_per_message: None,
             has_serial_reads: false,
+            sync_phase_us: None,
             log,
             recorder: None,
             stats: SimStats::default(),

@@ -404,8 +404,10 @@ impl World {
             && let Some(process) = machine.process.as_mut().filter(|process| !process.syncs)
         {
             process.syncs = true;
-            let at_us = self.now_us + self.config.sync_interval_us();
-            self.schedule(at_us, node, ProcessEvent::Synced);
+            let interval_us = self.config.sync_interval_us();
+            let passed_us = |us: u64| (self.now_us + interval_us - us).checked_rem(interval_us);
+            let passed_us = self.sync_phase_us.and_then(passed_us).unwrap_or(0);
+            self.schedule(self.now_us + interval_us - passed_us, node, ProcessEvent::Synced);
         }
         self.start_commit(node);
         for ticket in tickets {
