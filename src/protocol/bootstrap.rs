@@ -34,6 +34,7 @@
 //!   say cannot shorten this. Only whoever starts the node may know that it has lost no disk.
 //! * No page is taken that was first asked for more than a grace of tombstones ago, freezes
 //!   included.
+//! * A disk that has gone back first drops what may have been deleted since: see `shedding`.
 //! * A disk that knows nothing of a start in which this node voted counts as empty. Peers remember
 //!   such a start while they run, and tell it in front of every batch.
 //!
@@ -101,6 +102,7 @@ struct Range {
 pub(super) struct Terms {
     pub kept: Vec<Guarantees>,
     pub standing: Standing,
+    pub is_old: bool,
 }
 
 impl Range {
@@ -116,6 +118,8 @@ pub(super) struct Bootstrap {
     own: NodeId,
     /// The disk was empty. Otherwise this node gains ranges.
     pub is_new: bool,
+    /// The disk may hold records that were deleted since: see `shedding`.
+    pub is_old: bool,
     ranges: Vec<Range>,
     /// The votes on the next epoch, if this node has lost its own.
     committee: Option<Range>,
@@ -189,6 +193,7 @@ impl Bootstrap {
         Bootstrap {
             own,
             is_new,
+            is_old: terms.is_old,
             ranges: groups.into_iter().map(range).collect(),
             committee: None,
             epoch_check: EpochCheck::default(),
@@ -248,12 +253,6 @@ impl Bootstrap {
         self.recent = Recent::default();
     }
 
-    /// Whether a page of a source with a whole disk has been stored.
-    fn has_read(&self) -> bool {
-        let (start, _) = storage::all_records();
-        self.sources.iter().any(|it| it.is_new != Some(true) && (it.is_read || it.after != start))
-    }
-
     /// Notes which sources are down and leave the cluster.
     fn give_up(&mut self, now: Now, settings: &Settings, membership: &Membership) {
         let lost = &settings.lost;
@@ -296,6 +295,7 @@ impl Bootstrap {
 
     pub fn is_finished(&self) -> bool {
         self.epoch_check.is_passed()
+            && !self.is_old
             && self.ranges.iter().all(|range| self.is_complete(range))
             && !self.has_lost_its_witnesses()
     }
@@ -334,7 +334,7 @@ impl Bootstrap {
             let lacks_votes = |it| !self.is_read(it) || self.has_lost_its_witnesses();
             return self.committee.as_ref().is_some_and(lacks_votes);
         }
-        if !self.epoch_check.is_passed() {
+        if !self.epoch_check.is_passed() || self.is_old {
             return true;
         }
         let owners: BTreeSet<NodeId> = routing.owners(key).iter().copied().collect();
@@ -346,7 +346,8 @@ impl Bootstrap {
     /// Whether [`Self::lacks`] may hold for some key.
     pub fn lacks_any(&self) -> bool {
         let mut owned = self.ranges.iter().filter(|it| it.owners.before.contains(&self.own));
-        self.is_new && (!self.epoch_check.is_passed() || owned.any(|it| !self.is_complete(it)))
+        let lacks_all = !self.epoch_check.is_passed() || self.is_old;
+        self.is_new && (lacks_all || owned.any(|it| !self.is_complete(it)))
     }
 
     /// How far the slowest source is that answers.
@@ -370,13 +371,14 @@ impl Bootstrap {
     }
 
     /// The pages to ask for now. If sources `spare` what this node has, none overtakes an earlier
-    /// one, unless that is silent. Unless it `may_read`, it only asks whether they answer.
-    fn ask(&mut self, now: Now, spare: bool, may_read: bool, pace: Pace) -> Vec<Page> {
-        if now.mono_us < self.next_us {
+    /// one, unless that is silent. Until reading begins, it only asks whether they answer.
+    fn ask(&mut self, now: Now, spare: bool, pace: Pace) -> Vec<Page> {
+        let has_waited = now.mono_us >= self.begins_us;
+        if now.mono_us < self.next_us || self.is_old && !has_waited {
             return Vec::new();
         }
         self.has_news = false;
-        let begins = may_read && now.mono_us >= self.begins_us && self.epoch_check.allows_reading();
+        let begins = has_waited && !self.is_old && self.epoch_check.allows_reading();
         let (mut pages, mut frontier) = (Vec::new(), None::<Bytes>);
         for source in self.sources.iter_mut().filter(|source| !source.is_read) {
             let (peer, only_gained) = (source.id, !self.is_new);

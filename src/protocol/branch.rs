@@ -20,6 +20,7 @@ pub enum Branch {
     CollectedTombstone,
     PrunedContext,
     CleanedUp,
+    ShedOldRecords,
 }
 
 impl Branch {
@@ -40,6 +41,7 @@ impl Branch {
         Branch::CollectedTombstone,
         Branch::PrunedContext,
         Branch::CleanedUp,
+        Branch::ShedOldRecords,
     ];
 
     pub fn name(self) -> &'static str {
@@ -59,6 +61,7 @@ impl Branch {
             Branch::FinishedByOther => "a repeated proposal found that it was already done",
             Branch::ForgottenVersion => "too many later writes: a proposal's outcome stays unknown",
             Branch::OtherEpoch => "a write waited until its owners had heard of a new topology",
+            Branch::ShedOldRecords => "a disk that had gone back dropped its old records",
             Branch::CollectedTombstone => "all owners removed a tombstone",
             Branch::PrunedContext => "the context of a key was pruned",
             Branch::CleanedUp => "a node removed a record that it does not own any more",

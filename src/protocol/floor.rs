@@ -4,6 +4,9 @@
 //! Otherwise two owners could forget a tombstone's ballot, and accept a write with a lower one from
 //! a slow clock. If the third owner still had that tombstone, it would then erase the write.
 //!
+//! The floor is also raised to the timestamp of every other tombstone that is removed. So it tells
+//! up to when this node has forgotten deletes, which a disk that has gone back needs to know.
+//!
 //! # Invariants
 //!
 //! * No vote is given before the floor is loaded, nor any for a ballot below it.

@@ -21,6 +21,7 @@ use std::sync::Arc;
 
 pub use crate::blocks::{BlockJob, BlockResult, BlockSizes};
 pub use crate::coordinator::Purpose;
+pub use crate::passed_time::Age;
 pub use crate::summary::journal::{TORN, is_entry as ends_round};
 pub use crate::watch::{Decision, Holding, Sight, Watched};
 pub use crate::watch::{ballots, coming_owners, owners_at, place_of, token_of};
@@ -42,6 +43,7 @@ pub struct Start {
 /// What the data folder holds.
 pub struct Disk {
     pub data: Data,
+    pub age: Age,
     /// It was created empty, and no process has got [`Task::KeepAdmission`] since.
     pub is_blank: bool,
     /// An empty engine is no accident, as when it keeps nothing across a restart.

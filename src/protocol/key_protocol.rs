@@ -52,6 +52,14 @@ impl<'a> KeyProtocol<'a> {
         }
     }
 
+    /// The highest timestamp in a record. For a register that is its promise.
+    pub fn latest(self, record: &Record) -> u64 {
+        match self {
+            KeyProtocol::Quorum(resolver) => resolver.latest(&resolver.answer(record, 0).context),
+            KeyProtocol::Paxos { .. } => acceptor::ballots(record).0.number,
+        }
+    }
+
     /// The record without the values that have expired by this time. None: there are none.
     pub fn stripped(self, record: &Record, up_to_ms: u64) -> Option<Record> {
         match self {
@@ -113,9 +121,7 @@ impl<'a> KeyProtocol<'a> {
         match self {
             KeyProtocol::Quorum(_) => true,
             // A copy is not a vote, and only a majority can let a value expire.
-            KeyProtocol::Paxos { .. } => {
-                !acceptor::is_copy(record) && !ctx.is_past(acceptor::expires_at_ms(record))
-            }
+            KeyProtocol::Paxos { .. } => !acceptor::is_copy(record) && !ctx.has_expired(record),
         }
     }
 

@@ -341,6 +341,11 @@ impl PeerClocks {
         Some(peer.wall_us.saturating_add(mono_us.saturating_sub(peer.received_us)))
     }
 
+    /// Whether some peer has started before this time, in seconds since 1970.
+    pub fn ran_since(&self, seconds: u64) -> bool {
+        self.clocks.values().any(|it| it.incarnation <= seconds)
+    }
+
     pub fn note_voter(&mut self, peer: NodeId, incarnation: u64) {
         let voted = self.voted.entry(peer).or_default();
         *voted = incarnation.max(*voted);

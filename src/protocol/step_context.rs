@@ -8,15 +8,16 @@ use super::jobs::Jobs;
 use super::key_protocol::KeyProtocol;
 use super::keyspaces::Keyspaces;
 use super::membership::Membership;
+use super::passed_time::PassedTime;
 use super::routing::{Owners, Routing};
 use super::summary::RecordSummary;
-use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup};
+use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup, acceptor};
 use bytes::Bytes;
 use quorate_api::cluster::{Agreement, PROBES};
 use quorate_api::extension::{Extension, Probe};
 use quorate_api::{KeyRequest, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Resolver, Stamp};
+use quorate_strategies::conflict::{Record, Resolver, Stamp};
 use quorate_strategies::handoff::HintKeeper;
 use std::collections::VecDeque;
 
@@ -61,6 +62,7 @@ pub(super) struct StepContext<'a> {
     pub is_ahead: bool,
     /// What has [passed](crate::passed_time) on all clocks, in seconds since 1970.
     pub passed_s: u64,
+    pub passed_time: &'a mut PassedTime,
     pub loopback: &'a mut Loopback,
     pub out: &'a mut Vec<Effect>,
 }
@@ -125,9 +127,14 @@ impl<'a> StepContext<'a> {
     }
 
     /// Whether the value of a register has expired. It lasts through its last millisecond, since
-    /// its start was rounded down.
-    pub fn is_past(&self, expires_at_ms: Option<u64>) -> bool {
-        expires_at_ms.is_some_and(|ms| ms < self.now.wall_us / 1_000)
+    /// its start was rounded down. A step of the clock does not shorten it.
+    pub fn is_past(&self, version: &[u8], expires_at_ms: Option<u64>) -> bool {
+        expires_at_ms.is_some_and(|ms| ms < self.passed_time.wall_us_for(version, self.now) / 1_000)
+    }
+
+    pub fn has_expired(&self, register: &Record) -> bool {
+        let version = register.first().map(|it| it.version).unwrap_or_default();
+        self.is_past(version, acceptor::expires_at_ms(register))
     }
 
     /// A new, unique stamp for a version.

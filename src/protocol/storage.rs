@@ -53,6 +53,10 @@ pub const PURGED: Bytes = Bytes::from_static(b"npurged");
 /// The ballot floor: its number and its actor, as 8 bytes each in big-endian order.
 pub(super) const FLOOR: Bytes = Bytes::from_static(b"nfloor");
 
+/// The time that had passed at the latest save of a record: seconds since 1970, as 8 bytes in
+/// big-endian order. See [`crate::internal::Age`].
+pub const PASSED: Bytes = Bytes::from_static(b"npassed");
+
 /// Saved only so that all before it is synchronised.
 pub(super) const SYNCED: Bytes = Bytes::from_static(b"nsynced");
 
@@ -105,6 +109,11 @@ pub(super) fn prefix_bytes(storage_key: &[u8]) -> usize {
 /// Two storage keys: one before all records, and one after them.
 pub fn all_records() -> (Bytes, Bytes) {
     (Bytes::from_static(&[RECORDS]), Bytes::from_static(&[RECORDS + 1]))
+}
+
+/// The same with the copies, which follow the records.
+pub(super) fn all_records_and_copies() -> (Bytes, Bytes) {
+    (all_records().0, all_copies().1)
 }
 
 /// Two storage keys: one before the records of a range, and one after them.

@@ -41,6 +41,7 @@ pub fn node(
 ) -> Result<(Node, Output), ServeError> {
     let disk = Disk {
         data,
+        age: internal::Age::of(engine),
         is_blank: identity.is_blank(),
         may_be_empty: config.cluster.engine == EngineConfig::Memory,
         founding: identity.founding().keyspaces,

@@ -108,7 +108,10 @@ pub use join::{check_location, cluster_id};
 pub use migration::migrate;
 #[doc(hidden)]
 pub use migration::{holds_first_format, is_first_format, mark_restored};
-pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, PURGED, STREAMED, client_key};
+pub use quorate_protocol::internal::Age;
+pub use quorate_protocol::storage::{
+    BOOTSTRAPPED, CHECKPOINT, PASSED, PURGED, STREAMED, client_key,
+};
 pub use racks::missing_racks;
 pub use security::Security;
 pub use start::{ServeError, StartOptions, UnderTest, check, run, run_setup, run_with};

@@ -76,6 +76,8 @@ pub(super) struct Disk {
     /// The end of the process loses all that was not synchronised.
     pub is_volatile: bool,
     state: Mutex<State>,
+    /// An earlier log.
+    snapshot: Vec<u8>,
 }
 
 #[derive(Default)]
@@ -102,7 +104,7 @@ struct Span {
 impl Disk {
     pub fn new(name: String, durability: Durability) -> Self {
         let is_volatile = matches!(durability, Durability::Buffered(_));
-        Disk { name, durability, is_volatile, state: Mutex::default() }
+        Disk { name, durability, is_volatile, state: Mutex::default(), snapshot: Vec::new() }
     }
 
     /// On a full disk commits fail until it has space again and the node has restarted.
@@ -196,6 +198,21 @@ impl Disk {
     /// Replaces the disk by an empty one.
     pub fn replace(&self) {
         *self.state.lock() = State::default();
+    }
+
+    /// Keeps what is synchronised, unless that is damaged.
+    pub fn take_snapshot(&mut self) {
+        let State { log, synced, .. } = self.state.get_mut();
+        let mut copy = State { log: log[..log.len().min(*synced)].to_vec(), ..State::default() };
+        if replay(&mut copy) == Ok(copy.log.len()) {
+            self.snapshot = copy.log;
+        }
+    }
+
+    /// Fills an empty disk with the snapshot, without these keys.
+    pub fn restore(&self, without: &[Bytes]) {
+        let removals = Vec::from_iter(without.iter().map(|it| Write::Remove { key: it.clone() }));
+        self.state.lock().log = [&self.snapshot[..], &encode(&removals)].concat();
     }
 
     /// Starts the engine: replays the log, removes a torn last batch, and takes writes again.

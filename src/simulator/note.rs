@@ -46,6 +46,7 @@ pub(crate) enum Incident<'a> {
     DiskFull(bool),
     /// False: the disk was empty.
     DiskCorrupted(bool),
+    Snapshot,
     Conditions(&'a Conditions),
     PlansNoRebalance(&'a dyn Display),
 }
@@ -104,6 +105,7 @@ impl Display for Incident<'_> {
             Incident::DiskSlowerUs(us) => write!(f, "disk slower by {us} us"),
             Incident::DiskFailsPercent(share) => write!(f, "disk fails {share} % of its reads"),
             Incident::DiskFull(is_full) => write!(f, "disk full {is_full}"),
+            Incident::Snapshot => f.write_str("snapshot"),
             Incident::DiskCorrupted(is_hit) => write!(f, "disk corrupted {is_hit}"),
             Incident::Conditions(conditions) => write!(f, "conditions {conditions:?}"),
             Incident::PlansNoRebalance(why) => write!(f, "plans no rebalance: {why}"),

@@ -22,7 +22,8 @@ use quorate_server::internal::{
     WITHOUT_SALVAGE, doubt_purge_mark, repair_identity, settle_purge_mark,
 };
 use quorate_server::{
-    CHECKPOINT, ENGINE, IdentityError, checkpoint_of, latest_purge, mark_incomplete, mark_restored,
+    Age, BOOTSTRAPPED, CHECKPOINT, ENGINE, IdentityError, PASSED, checkpoint_of, latest_purge,
+    mark_incomplete, mark_restored,
 };
 use report::Report;
 use std::fs::{self, File};
@@ -64,18 +65,20 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         announce_loss(&dir, &report)?;
     }
     prepared.commit()?;
+    let mut has_gone_back = false;
     if !report.loses
         && node.is_some()
         && let Some(lost) = lost_end(&inspection, &dir)?
     {
         (report.loses, _) = (true, report.notes.insert(lost.to_string()));
         announce_loss(&dir, &report)?;
+        has_gone_back = true;
     }
     drop(inspection);
     if !report.loses {
         return report.print(&dir, args.place.json).map(|()| ExitCode::SUCCESS);
     }
-    reopen(&dir, node, &mut report)?;
+    reopen(&dir, node, &mut report, has_gone_back)?;
     report.print(&dir, args.place.json)?;
     let saved = dir.join(UNFINISHED_SALVAGE);
     let removed = fs::remove_file(&saved).and_then(|()| File::open(&dir)?.sync_all());
@@ -100,12 +103,21 @@ fn announce_loss(dir: &Path, report: &Report) -> anyhow::Result<()> {
 }
 
 /// Cuts the log if it has a hole, and notes in the engine that writes are missing.
-fn reopen(dir: &Path, node: Option<&Path>, report: &mut Report) -> anyhow::Result<()> {
+fn reopen(
+    dir: &Path,
+    node: Option<&Path>,
+    report: &mut Report,
+    has_gone_back: bool,
+) -> anyhow::Result<()> {
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), dir, Box::new(NoCompaction))?;
     report.hole = replayed.salvaged.map(|it| it.hole.to_string());
     // Format 1 has no marks.
     if node.is_none() && dir.ends_with(ENGINE) {
         return Ok(engine.close()?);
+    }
+    // Its records may be the last sound copies, however long the node stays down.
+    if !has_gone_back && report.hole.is_none() && engine.get(&BOOTSTRAPPED)?.is_some() {
+        engine.commit(vec![Write::Put { key: PASSED, value: Age::SALVAGED.into() }])?;
     }
     if report.may_lose_purge_mark {
         doubt_purge_mark(&engine)?;

@@ -9,6 +9,7 @@ use crate::clock::Clock;
 use crate::epoch_check::Answer;
 use crate::jobs::Jobs;
 use crate::membership::Membership;
+use crate::passed_time::Age;
 use crate::replica::Replica;
 use crate::storage::{self, SYSTEM_PREFIX};
 use crate::tickets::PROGRESS;
@@ -43,8 +44,8 @@ pub(crate) struct Intake {
     /// one did, or is reading it. None: it was found to be outdated.
     starts_on_disk: Option<Vec<u64>>,
     pub shedding: Option<Box<Shedding>>,
-    /// Since the disk was last found to be lost.
-    has_shed: bool,
+    /// That of the records at the start, until they have been shed.
+    pub age: Age,
 }
 
 /// What the replica is to do for the intake.
@@ -73,7 +74,7 @@ pub(crate) enum Content {
 impl Intake {
     pub fn new() -> Intake {
         let (bootstrap, terms, storing, last_id, can_spare, can_pipeline) = Default::default();
-        let (starts_on_disk, shedding, has_shed) = (Some(Vec::new()), None, false);
+        let (starts_on_disk, shedding, age) = (Some(Vec::new()), None, Age::NoRecords);
         Intake {
             bootstrap,
             terms,
@@ -85,7 +86,7 @@ impl Intake {
             can_pipeline,
             starts_on_disk,
             shedding,
-            has_shed,
+            age,
         }
     }
 
@@ -98,7 +99,21 @@ impl Intake {
     /// Treats the disk as empty.
     pub fn begin(&mut self, routing: &Routing, settings: &Settings, now: Now) {
         self.bootstrap = Some(Bootstrap::new(routing, settings, &self.terms, now));
-        self.has_shed = self.shedding.is_some();
+    }
+
+    /// The disk may have gone back. Call it before [`Self::begin`].
+    pub fn doubt_records(&mut self, settings: &Settings, now: Now) {
+        // Without `can_spare`, two such nodes could not ask each other for an empty page.
+        let is_old = self.can_spare && self.age.exceeds(settings.timing.grace_ms(), now);
+        if is_old && self.shedding.is_none() {
+            (self.shedding, self.terms.is_old) = (Some(Shedding::begin(self.age).into()), true);
+        }
+    }
+
+    /// No record is left that the others may have deleted, so the reading can begin.
+    pub fn has_shed(&mut self) {
+        (self.terms.is_old, self.age) = (false, Age::NoRecords);
+        self.bootstrap.iter_mut().for_each(|it| it.is_old = false);
     }
 
     /// The same, without waiting for writes that counted on a lost disk.
@@ -210,6 +225,7 @@ impl Intake {
         for key in [storage::STREAMED, storage::BOOTSTRAPPED] {
             out.push(Effect::Remove { ticket: 0, key });
         }
+        self.doubt_records(settings, now);
         self.begin(routing, settings, now);
         out.push(Effect::Event(Event::OutdatedDisk));
     }
@@ -231,10 +247,10 @@ impl Intake {
         }
     }
 
-    /// That progress has come. It does not count if the disk has proved outdated or shed meanwhile.
+    /// That progress has come. It does not count if the disk has proved outdated meanwhile.
     pub fn resume(&mut self, epoch: u64, saved: Result<Option<Bytes>, String>) {
-        let saved =
-            saved.ok().flatten().filter(|_| self.starts_on_disk.is_some() && !self.has_shed);
+        let is_valid = self.starts_on_disk.is_some() && !self.terms.is_old;
+        let saved = saved.ok().flatten().filter(|_| is_valid);
         if let (Some(bootstrap), Some(saved)) = (&mut self.bootstrap, saved) {
             bootstrap.resume(epoch, &saved);
         }
@@ -245,15 +261,10 @@ impl Intake {
         self.bootstrap.iter_mut().for_each(|it| it.age(frozen_us));
     }
 
-    /// A source with a whole disk has this floor. Call it before [`Self::answered`].
-    pub fn heard_floor(&mut self, floor: Ballot, routing: &Routing, out: &mut Vec<Effect>) {
-        let Some(bootstrap) = self.bootstrap.as_mut().filter(|it| it.is_new) else { return };
-        if let Some(shedding) = &mut self.shedding {
-            shedding.floor = shedding.floor.max(floor);
-        } else if !self.has_shed && !bootstrap.has_read() {
-            (self.shedding, self.has_shed) =
-                (Some(Shedding::begin(floor, routing, out).into()), true);
-            bootstrap.start_over();
+    /// A source has sent its floor.
+    pub fn heard_floor(&mut self, from: NodeId, floor: Ballot) {
+        if let Some(source) = self.bootstrap.as_mut().and_then(|it| it.source(from)) {
+            source.floor = source.floor.max(floor.number);
         }
     }
 
@@ -371,7 +382,7 @@ impl Intake {
         if replica.space != Space::Enough && bootstrap.has_news {
             return None;
         }
-        let (epoch, may_read) = (settings.topology.epoch, self.shedding.is_none());
+        let epoch = settings.topology.epoch;
         bootstrap.tend(now, epoch, out);
         bootstrap.excuse_sources(now, membership);
         // Until the epoch is confirmed, only system keys are taken.
@@ -383,7 +394,7 @@ impl Intake {
             }
             None => (Pace::Records, jobs.allows(now.mono_us)),
         };
-        let pages = is_allowed.then(|| bootstrap.ask(now, self.can_spare, may_read, pace))?;
+        let pages = is_allowed.then(|| bootstrap.ask(now, self.can_spare, pace))?;
         if self.can_spare {
             return (!pages.is_empty()).then_some(Next::Fetch(pages));
         }

@@ -1,38 +1,38 @@
-//! Before a restored or outdated disk reads from the others, it sheds its old registers.
+//! Before a disk that has gone back reads from the others, it sheds its old records.
 //!
-//! The others may have removed the tombstone of such a register since. Nothing that they send would
-//! replace it, and a released lock would be held again. Their [floor](crate::floor) is above every
-//! promise of a removed register, so all registers up to the floor go. Streaming brings back those
-//! that still exist, as it does to an empty disk.
+//! The others may have removed the tombstone of such a record since. Nothing that they send would
+//! replace it, so a deleted key would return, and a released lock would be held again. Their
+//! [floor](crate::floor) is above every removed tombstone, so all records up to the floor go.
+//! Streaming brings back those that still exist, as it does to an empty disk. An owner that was
+//! down for long has a low floor, so what it has missed stays.
+//!
+//! Only a disk that is [older](Age::exceeds) than a grace needs this.
 //!
 //! # Invariants
 //!
-//! * A register goes only while this node does not vote for its key, and only if the owners that
-//!   have answered with a whole disk meet every majority. It stays if all have answered and too few
-//!   are whole, as when a whole cluster is restored. Until either is known, the node waits.
-//! * A register stays while a recorded loss affects it: whole owners may have refilled without it.
-//! * No page is taken meanwhile, and all reading begins anew afterwards. The saved progress is
-//!   removed before the first register.
-//! * Nothing goes once a page of a whole owner was taken, also by an earlier incarnation.
+//! * Until the pass has ended, the node neither votes, nor sends or takes a page, nor hands back
+//!   a copy. It only tells others that it lacks its data.
+//! * A record goes only by the floor of an owner with a whole disk. It stays if all owners have
+//!   answered and none is whole, as when a whole cluster is restored. Until then the node waits.
+//! * The floors are asked for after all removals have ended that counted on this node.
+//! * A record stays while a recorded loss affects it: whole owners may have refilled without it.
+//! * Progress is saved only afterwards, so an interrupted pass is repeated.
 
 use super::Bootstrap;
 use crate::key_protocol::KeyProtocol;
-use crate::routing::Routing;
+use crate::passed_time::Age;
 use crate::step_context::StepContext;
 use crate::tickets::SHEDDING;
-use crate::walk::Walk;
-use crate::{Effect, acceptor, storage};
+use crate::{Branch, Effect, storage};
 use bytes::Bytes;
-use quorate_api::Ballot;
 use quorate_api::jobs::Job;
-use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 
-/// A pass through the records of this node.
+/// A pass through the records and the copies of this node.
 pub(crate) struct Shedding {
-    /// The highest one of the sources.
-    pub floor: Ballot,
-    walk: Walk,
+    age: Age,
+    /// None: all were read.
+    after: Option<Bytes>,
     waits_for: Option<Wait>,
 }
 
@@ -45,14 +45,12 @@ enum Wait {
 }
 
 impl Shedding {
-    pub fn begin(floor: Ballot, routing: &Routing, out: &mut Vec<Effect>) -> Shedding {
-        out.push(Effect::Remove { ticket: 0, key: storage::STREAMED });
-        let walk = Walk::records(routing.tokens(|_, _| true).into());
-        Shedding { floor, walk, waits_for: None }
+    pub fn begin(age: Age) -> Shedding {
+        Shedding { age, after: Some(storage::all_records_and_copies().0), waits_for: None }
     }
 
     pub fn is_done(&self) -> bool {
-        self.waits_for.is_none() && self.walk.position().is_none()
+        self.waits_for.is_none() && self.after.is_none()
     }
 
     /// Whether a scan may still show a record that it has removed.
@@ -63,29 +61,39 @@ impl Shedding {
     /// A scan begins only if it `may_read`.
     pub fn go_on(&mut self, ctx: &mut StepContext, may_read: impl FnOnce(&StepContext) -> bool) {
         self.waits_for.take_if(|it| *it == Wait::Judgement && ctx.jobs.is_judging);
-        if self.waits_for.is_none()
-            && ctx.jobs.allows(ctx.now.mono_us)
-            && may_read(ctx)
-            && let Some(scan) = self.walk.scan(SHEDDING, ctx.jobs.page())
-        {
-            ctx.out.push(scan);
-            self.waits_for = Some(Wait::Scan);
+        let Some(bootstrap) = ctx.bootstrap.filter(|_| self.waits_for.is_none()) else { return };
+        match bootstrap.horizon(self.age, |_| true) {
+            None => {}
+            Some(0) if bootstrap.has_heard_all() => self.after = None,
+            _ if !ctx.jobs.allows(ctx.now.mono_us) || !may_read(ctx) => {}
+            _ => {
+                let Some(after) = self.after.clone() else { return };
+                let (until, (limit, bytes)) =
+                    (storage::all_records_and_copies().1, ctx.jobs.page());
+                ctx.out.push(Effect::Scan { ticket: SHEDDING, after, until, limit, bytes });
+                self.waits_for = Some(Wait::Scan);
+            }
         }
     }
 
-    /// Removes the old registers of a page.
+    /// Removes the old records of a page.
     pub fn scanned(&mut self, ctx: &mut StepContext, page: Result<Vec<(Bytes, Bytes)>, String>) {
         ctx.jobs.read(Job::StreamIn, ctx.now.mono_us, &page);
         self.waits_for = Some(Wait::Judgement);
-        let Ok(mut page) = page else { return };
+        let Ok(page) = page else { return };
         let judged = page.iter().map(|(place, stored)| self.must_go(ctx, place, stored));
         let Some(judged) = judged.collect::<Option<Vec<bool>>>() else { return };
-        self.walk.turn(&mut page);
+        self.after = page.last().map(|it| it.0.clone());
         let gone = Vec::from_iter(page.into_iter().zip(judged).filter(|it| it.1).map(|it| it.0));
         self.waits_for = gone.last().map(|_| Wait::Removal);
+        if !gone.is_empty() {
+            ctx.reached(Branch::ShedOldRecords);
+        }
         for (left, (place, stored)) in (0..gone.len()).rev().zip(gone) {
-            let hash = ctx.keyspaces.protocol_at(&place).digest(&place, &stored);
-            ctx.summary.change(&place, hash, 0);
+            if !storage::is_copy(&place) {
+                let hash = ctx.keyspaces.protocol_at(&place).digest(&place, &stored);
+                ctx.summary.change(&place, hash, 0);
+            }
             let ticket = if left == 0 { SHEDDING } else { 0 };
             ctx.out.push(Effect::Remove { ticket, key: place });
         }
@@ -98,25 +106,35 @@ impl Shedding {
 
     /// None: that depends on an owner that has not answered yet.
     fn must_go(&self, ctx: &StepContext, place: &Bytes, stored: &Bytes) -> Option<bool> {
-        let is_old = |record: Record| acceptor::ballots(&record).0 <= self.floor;
-        let is_old_register =
-            matches!(ctx.keyspaces.protocol_at(place), KeyProtocol::Paxos { is_system: false })
-                && Record::decode(stored.clone()).is_ok_and(is_old);
-        let key = storage::client_key(place);
-        let may_go = is_old_register && ctx.loss_of(&key).is_none();
-        match ctx.bootstrap.filter(|it| may_go && it.lacks(ctx.routing, &key)) {
-            Some(bootstrap) => bootstrap.has_whole_owners(ctx.routing.owners(&key)),
-            None => Some(false),
+        let protocol = ctx.keyspaces.protocol_at(place);
+        let owners = ctx.routing.owners(&storage::client_key(place));
+        // A key of a kind that is never deleted has the time 0.
+        let time = Record::decode(stored.clone()).map_or(0, |it| protocol.latest(&it));
+        if time == 0
+            || matches!(protocol, KeyProtocol::Paxos { is_system: true })
+            || ctx.loss().is_some_and(|it| it.affects(owners))
+        {
+            return Some(false);
         }
+        // This node may know no owner of a key that it does not own.
+        let is_owner = owners.contains(&ctx.settings.id);
+        let horizon = ctx.bootstrap?.horizon(self.age, |id| !is_owner || owners.contains(id))?;
+        Some(time <= horizon)
     }
 }
 
 impl Bootstrap {
-    /// Whether each majority of these owners has a whole disk. None: some have yet to answer.
-    fn has_whole_owners(&self, owners: &[NodeId]) -> Option<bool> {
-        let sources = || self.sources.iter().filter(|it| owners.contains(&it.id) && !it.is_gone);
-        let whole = sources().filter(|it| it.is_new == Some(false)).count();
-        let are_enough = whole >= owners.len().div_ceil(2);
-        (are_enough || sources().all(|it| it.is_new.is_some())).then_some(are_enough)
+    fn has_heard_all(&self) -> bool {
+        self.sources.iter().all(|it| it.is_new.is_some() || it.is_gone)
+    }
+
+    /// The timestamp up to which the whole ones of these sources may have forgotten deletes. 0:
+    /// they have forgotten none, or none is whole. None: some have yet to answer.
+    fn horizon(&self, age: Age, is_among: impl Fn(&super::NodeId) -> bool) -> Option<u64> {
+        let sources = || self.sources.iter().filter(|it| is_among(&it.id) && !it.is_gone);
+        let whole = sources().filter(|it| it.is_new == Some(false));
+        // Earlier releases raise the floor only for registers.
+        let highest = whole.map(|it| if age == Age::Unknown { u64::MAX } else { it.floor }).max();
+        highest.or_else(|| sources().all(|it| it.is_new.is_some()).then_some(0))
     }
 }

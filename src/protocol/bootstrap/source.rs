@@ -95,6 +95,8 @@ pub(super) struct Source {
     pub is_new: Option<bool>,
     /// It had not when it sent a page. Then it stays new, since that page may lack writes.
     was_new: bool,
+    /// The timestamp of its [floor](crate::floor).
+    pub floor: u64,
 }
 
 struct Page {
@@ -152,6 +154,7 @@ impl Source {
             is_gone: false,
             is_new: None,
             was_new: false,
+            floor: 0,
         }
     }
 

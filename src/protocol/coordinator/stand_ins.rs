@@ -178,7 +178,8 @@ impl StandIns {
 
     /// Reads the next copies.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
-        if self.is_surveying || ctx.keyspaces.is_purging() {
+        let is_old = ctx.bootstrap.is_some_and(|it| it.is_old);
+        if self.is_surveying || ctx.keyspaces.is_purging() || is_old {
             return;
         }
         if self.epoch != ctx.routing.epoch() {

@@ -150,6 +150,7 @@ impl Node {
             suspended_ms: self.time.suspended_ms(),
             is_ahead: self.time.is_ahead(),
             passed_s: self.passed_time.seconds.min(now.wall_us / 1_000_000),
+            passed_time: &mut self.passed_time,
             loopback: &mut self.loopback,
             out,
         };

@@ -21,6 +21,8 @@ impl Node {
         node.may_be_empty = disk.may_be_empty;
         node.intake.set_blank(disk.is_blank && disk.data != Data::Whole);
         node.follows(disk.starts);
+        node.intake.age = disk.age;
+        node.passed_time.resume(disk.age, now);
         node.found_keyspaces(&disk.founding);
         node.negotiate(features, disk.fingerprint, disk.agreement);
         node.declare_keyspaces(declared, disk.suits_paxos);
@@ -36,7 +38,11 @@ impl Node {
         }
         match disk.data {
             Data::Whole => {}
-            Data::Lost | Data::Partial => node.bootstrap(now, &mut out.effects),
+            Data::Lost => {
+                node.intake.doubt_records(&node.settings, now);
+                node.bootstrap(now, &mut out.effects);
+            }
+            Data::Partial => node.bootstrap(now, &mut out.effects),
             Data::Unused => node.bootstrap_at_once(now, &mut out.effects),
         }
         if disk.is_blank && !node.intake.is_blank() {

@@ -62,12 +62,18 @@ impl Node {
             }
             _ => shedding.go_on(&mut ctx, |ctx| !replica.changes_what_it_lacks(ctx)),
         }
-        self.intake.shedding = Some(shedding).filter(|it| !it.is_done());
+        match shedding.is_done() {
+            true => self.intake.has_shed(),
+            false => self.intake.shedding = Some(shedding),
+        }
     }
 
-    /// Whether it answers a question for a page of this epoch.
-    fn may_stream(&self, now: Now, epoch: u64) -> bool {
-        now.mono_us >= self.epochs.settled_us() && !self.is_purging() && epoch == self.epoch()
+    /// Whether it answers a question for a page of this epoch. An empty page shows no record.
+    fn may_stream(&self, now: Now, epoch: u64, is_empty: bool) -> bool {
+        now.mono_us >= self.epochs.settled_us()
+            && !self.is_purging()
+            && epoch == self.epoch()
+            && (is_empty || self.intake.shedding.is_none())
     }
 
     /// Handles a message about the data that a node reads from the other owners.
@@ -80,13 +86,15 @@ impl Node {
     ) {
         let (peer, block_bytes) = (from, None);
         match message {
-            Message::Fetch { id, epoch, after, only_gained } if self.may_stream(now, epoch) => {
+            Message::Fetch { id, epoch, after, only_gained }
+                if self.may_stream(now, epoch, false) =>
+            {
                 let page = Page { peer, id, after, through: None, only_gained, block_bytes };
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.fetch(&mut ctx, page, Default::default());
             }
             Message::FetchMissing { id, epoch, after, through, known, only_gained }
-                if self.may_stream(now, epoch) =>
+                if self.may_stream(now, epoch, through.as_ref() == Some(&after)) =>
             {
                 let page = Page { peer, id, after, through, only_gained, block_bytes };
                 let (_, replica, mut ctx) = self.split(now, out);
@@ -112,9 +120,7 @@ impl Node {
             return;
         }
         self.floor.raise(floor, out);
-        if floor != Ballot::default() && !page.is_new && !self.keyspaces.locks().is_empty() {
-            self.intake.heard_floor(floor, &self.routing, out);
-        }
+        self.intake.heard_floor(page.from, floor);
         let (cluster, counts) =
             ((&self.settings.base, &*self.routing), (&mut self.counters, &mut self.jobs));
         let Some((id, records)) = self.intake.answered(cluster, counts, now, page) else { return };
@@ -145,7 +151,7 @@ impl Node {
         out: &mut Vec<Effect>,
     ) {
         let AskBlock { id, epoch, bytes, only_gained, after, through, known } = question;
-        if !self.may_stream(now, epoch) {
+        if !self.may_stream(now, epoch, false) {
             return;
         }
         let block_bytes = self.intake.block_sizes().map(|it| it.block_bytes.min(bytes as usize));

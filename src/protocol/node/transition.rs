@@ -113,6 +113,7 @@ impl Node {
             // Their quorums are those of a cluster that is no more.
             coordinator.end_requests(&mut ctx, |key| !key.starts_with(SYSTEM_PREFIX), |_| true);
             out.push(Effect::Remove { ticket: 0, key: crate::storage::BOOTSTRAPPED });
+            self.intake.doubt_records(&self.settings, now);
             self.intake.begin(&self.routing, &self.settings, now);
         }
         if !keeps_owners || !self.intake.carry_over(self.epochs.loss()) {

@@ -194,6 +194,7 @@ fn save(
         save.expiry_s =
             expiry_index::update(ctx, &key, (latch.record.as_ref(), &record), expires_s);
     }
+    ctx.passed_time.save(ctx.out);
     save.bytes = encoded.len();
     (saves.bytes, saves.rewritten) = (saves.bytes + save.bytes, saves.rewritten + save.again);
     latch.last_save = saves.open.insert(save);

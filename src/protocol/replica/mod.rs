@@ -334,6 +334,7 @@ impl Replica {
     /// Saves [`storage::BOOTSTRAPPED`].
     pub fn mark_bootstrapped(&mut self, ctx: &mut StepContext) {
         self.unsaved_marks += 1;
+        ctx.passed_time.save(ctx.out);
         mark(ctx, &mut self.saves.open, storage::BOOTSTRAPPED, None);
     }
 
@@ -368,6 +369,9 @@ impl Replica {
         }
         // It may have forgotten a keyspace, and would hand back a record of the wrong resolver.
         if stand_in && job.is_some() && ctx.bootstrap.is_some_and(|it| !it.knows_epoch()) {
+            return Err(Refused::Bootstrapping);
+        }
+        if stand_in && ctx.bootstrap.is_some_and(|it| it.is_old) {
             return Err(Refused::Bootstrapping);
         }
         if self.is_full() {

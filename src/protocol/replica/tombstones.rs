@@ -7,6 +7,8 @@ use crate::step_context::StepContext;
 use crate::table::Table;
 use crate::{Effect, acceptor, notes, storage};
 use bytes::Bytes;
+use quorate_api::Ballot;
+use quorate_api::cluster::MAINTENANCE;
 use quorate_api::jobs::Job;
 use quorate_strategies::conflict::Record;
 
@@ -34,6 +36,16 @@ pub fn collect(
             false if is_early => return,
             false => ctx.floor.raise(promised, ctx.out),
         }
+    }
+    // A disk that has gone back must learn that this delete is forgotten.
+    let ends = |it: &&Record| protocol.resolver().is_some() && protocol.ends(it) && !is_copy;
+    if let Some(record) = latch.record.as_ref().filter(ends).filter(|_| ctx.is_active(MAINTENANCE))
+    {
+        let number = protocol.latest(record);
+        if !ctx.floor.is_loaded() || number > ctx.clock.peek(ctx.now.wall_us) {
+            return;
+        }
+        ctx.floor.raise(Ballot { number, actor: 0 }, ctx.out);
     }
     ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
     let is_over = |record: &mut Record| protocol.ends(record) || is_copy;

@@ -156,6 +156,7 @@ impl ActiveFaults {
                 self.full.remove(&node);
                 self.low.remove(&node);
             }
+            DiskFault::Snapshot => {}
             DiskFault::Rot => drop(self.corrupted.insert(node)),
         }
     }
@@ -206,7 +207,11 @@ impl ActiveFaults {
             statements.push(Statement::Tick(2_000_000));
         }
         for node in restarted {
-            let options = StartOptions { empty: self.corrupted.contains(&node), epoch: None };
+            let options = StartOptions {
+                empty: self.corrupted.contains(&node),
+                restored: false,
+                epoch: None,
+            };
             statements.push(Statement::Start { node, options });
         }
     }
@@ -250,8 +255,10 @@ mod tests {
     fn impossible_statements_are_not_allowed() {
         let mut active_faults = ActiveFaults::default();
         let end = Statement::Crash { node: ONE, how: Crash::Process };
-        let start =
-            |empty| Statement::Start { node: ONE, options: StartOptions { empty, epoch: None } };
+        let start = |empty| Statement::Start {
+            node: ONE,
+            options: StartOptions { empty, restored: false, epoch: None },
+        };
         assert!(!active_faults.allows(&start(false)));
         active_faults.apply(&end);
         assert!(!active_faults.allows(&end) && active_faults.allows(&start(false)));

@@ -53,7 +53,7 @@ use super::coverage::Tally;
 use super::excuses::{Check, Excuse, first};
 use crate::config::Config;
 use crate::disk::Durability;
-use crate::scenario::{SentRequest, Statement, disagreement};
+use crate::scenario::{DiskFault, SentRequest, Statement, disagreement};
 use crate::world::World;
 use availability::{Faulty, has_handed_back};
 use bytes::Bytes;
@@ -689,6 +689,7 @@ impl Checker {
                 | Statement::Settle { .. }
                 | Statement::Expect(_)
                 | Statement::Inspect(_)
+                | Statement::Disk { fault: DiskFault::Snapshot, .. }
         );
         if is_fault {
             self.fault_free_since_us = self.active_faults.is_empty().then_some(now_us);

@@ -29,6 +29,7 @@ features! {
     Resize "another N",
     Growth "growth from one node",
     Rebuild "a lost disk",
+    Snapshot "a restored snapshot",
     Search "an empty founder's search",
     PowerCut "a power cut",
     Partition "a partition",

@@ -17,6 +17,7 @@ mod members;
 mod operators;
 mod placement;
 mod refusals;
+mod snapshots;
 mod straggler;
 
 use super::active_faults::ActiveFaults;
@@ -108,6 +109,7 @@ pub(super) fn generate_with(
     setup.mark_displaced();
     strategies.iter().for_each(|it| setup.choose(it));
     generator.add_rebalances(&mut setup);
+    generator.add_snapshots();
     Ok(Plan { setup, body: generator.body })
 }
 
@@ -352,6 +354,8 @@ mod tests {
             "power_cut ",
             "empty",
             " rot",
+            " snapshot",
+            " restored",
             "partition ",
             "cut n",
             "hold ",

@@ -97,6 +97,7 @@ fn incident_text(incident: Incident) -> (String, String) {
         }
         Incident::DiskFull(true) => same("has a full disk".into()),
         Incident::DiskFull(false) => same("has free space".into()),
+        Incident::Snapshot => same("has a snapshot taken of its disk".into()),
         Incident::DiskCorrupted(true) => same("has a flipped bit on its disk".into()),
         Incident::DiskCorrupted(false) => same("has an empty disk, with no bit to flip".into()),
         Incident::DoesNotStart(_)

@@ -88,7 +88,7 @@ fn partition(f: &mut Formatter<'_>, groups: &[Vec<NodeId>]) -> fmt::Result {
 fn start(f: &mut Formatter<'_>, node: NodeId, options: &StartOptions) -> fmt::Result {
     write!(f, "restart {node}")?;
     if options.empty {
-        f.write_str(" empty")?;
+        f.write_str(if options.restored { " restored" } else { " empty" })?;
     }
     options.epoch.map_or(Ok(()), |epoch| write!(f, " epoch={epoch}"))
 }
@@ -101,6 +101,7 @@ fn disk(f: &mut Formatter<'_>, node: NodeId, fault: DiskFault) -> fmt::Result {
         DiskFault::Critical => write!(f, "disk {node} critical"),
         DiskFault::Full => write!(f, "disk {node} full"),
         DiskFault::Free => write!(f, "disk {node} free"),
+        DiskFault::Snapshot => write!(f, "disk {node} snapshot"),
         DiskFault::Rot => write!(f, "disk {node} rot"),
     }
 }

@@ -206,6 +206,8 @@ pub enum DiskFault {
     Free,
     /// One bit flips.
     Rot,
+    /// It is copied, for a later restore. That harms nothing.
+    Snapshot,
 }
 
 /// What the reader of a scenario asks to see.

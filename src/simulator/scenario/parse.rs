@@ -469,7 +469,8 @@ impl Parser<'_> {
 
     fn start_options(&mut self) -> Result<StartOptions, SyntaxError> {
         let mut options = StartOptions::default();
-        if self.peek().is_some_and(|token| token.is("empty")) {
+        options.restored = self.peek().is_some_and(|token| token.is("restored"));
+        if options.restored || self.peek().is_some_and(|token| token.is("empty")) {
             self.at += 1;
             options.empty = true;
         }
@@ -512,11 +513,12 @@ impl Parser<'_> {
             let us = parse_duration(&token.text()).ok_or_else(|| self.wrong(&token, DURATION))?;
             return Ok(DiskFault::Slow { us });
         }
-        Ok(match self.one_of(&["low", "critical", "full", "free", "rot"])? {
+        Ok(match self.one_of(&["low", "critical", "full", "free", "rot", "snapshot"])? {
             "low" => DiskFault::Low,
             "critical" => DiskFault::Critical,
             "full" => DiskFault::Full,
             "free" => DiskFault::Free,
+            "snapshot" => DiskFault::Snapshot,
             _ => DiskFault::Rot,
         })
     }

@@ -461,6 +461,7 @@ fn inject(world: &mut World, fault: &Statement) -> Result<(), InvalidAction> {
                 world.set_disk_full(node, false)?;
                 world.set_space(node, Space::Enough)?;
             }
+            DiskFault::Snapshot => world.take_snapshot(node)?,
             DiskFault::Rot => drop(world.rot_disk(node)?),
         },
         Statement::Cluster(_)

@@ -90,7 +90,9 @@ fn one_id_survives_the_loss_of_the_proposer_at_any_moment() {
         early_losses += usize::from(ids.is_empty());
         world.crash(NodeId(1), Crash::PowerCut).unwrap();
         watch_ids(&mut world, 1_000 * MS, &mut ids);
-        world.start(NodeId(1), StartOptions { empty: seed % 2 == 0, epoch: None }).unwrap();
+        world
+            .start(NodeId(1), StartOptions { empty: seed % 2 == 0, restored: false, epoch: None })
+            .unwrap();
         watch_ids(&mut world, 6_000 * MS, &mut ids);
         assert!(all_ids.insert(agreed(&world).id), "each cluster draws its own");
     }

@@ -6,8 +6,8 @@ use crate::disk::Durability;
 use crate::machine::Process;
 use crate::note::{Incident, Note, Rewiring};
 use quorate_faults::{Conditions, Delay, Link};
-use quorate_protocol::internal::{self, Data, Disk, Output, Shell, Start};
-use quorate_protocol::storage::BOOTSTRAPPED;
+use quorate_protocol::internal::{self, Age, Data, Disk, Output, Shell, Start};
+use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
 use quorate_protocol::{Boot, Setup, Space};
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
@@ -28,6 +28,8 @@ pub enum Crash {
 pub struct StartOptions {
     /// With an empty disk.
     pub empty: bool,
+    /// Its last snapshot was restored to that disk, if it has one.
+    pub restored: bool,
     /// With another epoch of the topology than it had.
     pub epoch: Option<u64>,
 }
@@ -38,7 +40,7 @@ impl World {
     /// # Errors
     /// It is running, or its disk is damaged.
     pub fn start(&mut self, id: NodeId, options: StartOptions) -> Result<(), InvalidAction> {
-        let is_blank = options.empty && !self.files.keeps_identity;
+        let is_blank = options.empty && !options.restored && !self.files.keeps_identity;
         let machine = self.machine_mut(id)?;
         if machine.process.is_some() {
             return Err(InvalidAction::Running { node: id });
@@ -47,6 +49,9 @@ impl World {
         if options.empty {
             machine.disk.replace();
             machine.is_formatted = false;
+        }
+        if options.restored {
+            machine.disk.restore(&[BOOTSTRAPPED, STREAMED]);
         }
         if is_blank {
             (machine.boot, machine.has_founded) = (None, false);
@@ -122,8 +127,14 @@ impl World {
         let (machine, now_us) = (self.machine(id)?, self.now_us);
         let boot = machine.boot.ok_or(InvalidAction::NotRunning { node: id })?;
         let now = clock::read(&machine.clock, now_us);
+        let has_progress = || machine.disk.get(&STREAMED).is_ok_and(|it| it.is_some());
         let disk = Disk {
-            data: if machine.is_formatted { Data::Whole } else { Data::Lost },
+            data: match machine.is_formatted {
+                true => Data::Whole,
+                false if has_progress() => Data::Partial,
+                false => Data::Lost,
+            },
+            age: Age::of(&machine.disk),
             is_blank: machine.is_blank,
             may_be_empty: machine.durability == Durability::Memory || machine.has_founded,
             founding: self.config.cluster.keyspaces.clone(),
@@ -325,6 +336,13 @@ impl World {
         if std::mem::replace(&mut machine.space, space) != space && machine.process.is_some() {
             self.dispatch(id, ProcessEvent::Space);
         }
+        Ok(())
+    }
+
+    /// Copies a disk as a power cut would leave it, unless it is damaged.
+    pub fn take_snapshot(&mut self, id: NodeId) -> Result<(), InvalidAction> {
+        self.note(Note::Machine(id, Incident::Snapshot));
+        self.machine_mut(id)?.disk.take_snapshot();
         Ok(())
     }
 

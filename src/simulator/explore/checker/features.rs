@@ -28,6 +28,7 @@ impl Checker {
         let is_founder = emptied.is_some_and(|id| id <= self.config.members.into());
         self.note([
             (Rebuild, emptied.is_some()),
+            (Snapshot, matches!(statement, Statement::Start { options, .. } if options.restored)),
             (Search, is_founder && world.files.found.is_some()),
             (PowerCut, matches!(statement, Statement::Crash { how: Crash::PowerCut, .. })),
             (Partition, matches!(statement, Statement::Partition(_))),

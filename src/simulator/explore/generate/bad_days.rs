@@ -69,7 +69,7 @@ impl Generator {
         self.interrupt();
     }
 
-    fn interrupt(&mut self) {
+    pub fn interrupt(&mut self) {
         while self.allowed.contains(&Fault::Crash) && self.chance(45) {
             let most_us = self.pick(&[60_000, 200_000, 3_000_000]);
             let us = self.range(1..=most_us / 100) * 100;

@@ -80,7 +80,10 @@ impl Generator {
     }
 
     pub fn start(&mut self, node: NodeId, empty: bool) {
-        self.add(Statement::Start { node, options: StartOptions { empty, epoch: None } });
+        self.add(Statement::Start {
+            node,
+            options: StartOptions { empty, restored: false, epoch: None },
+        });
     }
 
     /// Restarts a node with a new disk. Incarnations follow the clock in seconds, so the node stays

@@ -9,7 +9,7 @@ use quorate_api::{Level, Operation};
 use quorate_strategies::NodeId;
 
 /// With the grace of these scenarios, a tombstone is gone after this long.
-const COLLECTED_US: u64 = 25_000_000;
+pub const COLLECTED_US: u64 = 25_000_000;
 
 /// Among so many keys, one is mostly collected although the two ends do not hear each other.
 const KEYS: u32 = 8;
@@ -36,7 +36,12 @@ impl Generator {
         self.ask_all(deleter, |_| Operation::Get, Some(Level::All));
     }
 
-    fn ask_all(&mut self, node: NodeId, what: fn(&mut Self) -> Operation, level: Option<Level>) {
+    pub fn ask_all(
+        &mut self,
+        node: NodeId,
+        what: fn(&mut Self) -> Operation,
+        level: Option<Level>,
+    ) {
         for key in 1..=KEYS {
             let request = ClientRequest::new(node, format!("k{key}"), what(self));
             self.add(Statement::Request(ClientRequest { level, background: true, ..request }));
