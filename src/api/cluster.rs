@@ -176,6 +176,17 @@ pub struct NodeInfo {
     /// The caller may not see the partitioner's state, so it cannot tell who owns a range.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hides_placement: bool,
+    /// With its status. A release before 0.5.0 sends none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<NodeTime>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct NodeTime {
+    /// Its wall clock, in microseconds since 1970.
+    pub wall_us: u64,
+    /// It keeps a tombstone for at least so long.
+    pub grace_ms: u32,
 }
 
 impl NodeInfo {
@@ -197,6 +208,7 @@ impl NodeInfo {
             relocated: Vec::new(),
             rebalance: None,
             hides_placement: false,
+            time: None,
         }
     }
 }

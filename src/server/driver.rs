@@ -646,6 +646,7 @@ impl Driver {
             agreement: self.node.agreement().cloned(),
             exclusion: self.peers.exclusion().map(ToString::to_string),
             wait: self.state.search.as_ref().map(|it| it.wait.clone()),
+            wall_us: self.clocks.now().wall_us,
             is_settling: self.node.is_settling(),
             is_purging: self.node.is_purging(),
             is_fenced: self.node.is_fenced(),

@@ -121,6 +121,7 @@ pub struct Report {
     pub exclusion: Option<String>,
     /// Why the node has no cluster yet.
     pub wait: Option<quorate_protocol::founding::Wait>,
+    pub wall_us: u64,
     pub is_settling: bool,
     pub is_purging: bool,
     pub is_fenced: bool,

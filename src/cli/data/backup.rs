@@ -4,10 +4,11 @@ mod changes;
 mod level;
 
 use super::archive::{Archive, MANIFEST, Manifest, Shortfall, Source, Unwritten};
+use super::clock::now_ms;
 use super::progress::Progress;
 use super::scan::copy::{self, Demand};
 use super::schema::Description;
-use super::session::{PAGE_KEYS, Session, TransferArgs, now_ms};
+use super::session::{PAGE_KEYS, Session, TransferArgs};
 use crate::cli::guarantees::warn;
 use crate::cli::{print_result, say};
 use anyhow::{Context, bail, ensure};

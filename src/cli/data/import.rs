@@ -2,10 +2,11 @@
 
 mod write;
 
+use super::clock::now_ms;
 use super::lines::{self, Line};
 use super::progress::Progress;
 use super::schema::{Description, Kind, Kinds};
-use super::session::{Session, TransferArgs, now_ms};
+use super::session::{Session, TransferArgs};
 use super::writer::Writer;
 use crate::cli::print_result;
 use anyhow::{Context, ensure};

@@ -2,7 +2,8 @@
 //!
 //! Each is retried for `--retry-s`, and may be applied twice.
 
-use super::session::{Session, now_ms};
+use super::clock::now_ms;
+use super::session::Session;
 use bytes::Bytes;
 use quorate_api::atomic::{Atomic, Expiry, Update};
 use quorate_api::scan::{Detail, Scan};
@@ -22,7 +23,7 @@ pub struct Key<'a> {
 
 /// A new actor, and the time of this machine.
 pub fn fresh_stamp() -> Stamp {
-    let now_us = std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_micros() as u64;
+    let now_us = super::clock::now_us();
     Stamp::new(RandomState::new().hash_one(now_us), now_us << LOGICAL_BITS)
 }
 

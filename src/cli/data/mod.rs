@@ -3,6 +3,7 @@
 mod archive;
 pub(super) mod backup;
 mod bump;
+mod clock;
 pub(super) mod export;
 pub(super) mod import;
 mod key;

@@ -29,20 +29,24 @@ use tally::Tally;
 /// Restore a backup into a running cluster of any size, or roll keys back to it
 ///
 /// Records keep their versions, so later writes and deletes in the cluster stay in effect, unless
-/// `--overwrite` undoes them. An interrupted restore can be repeated. With a partial backup, the
-/// exit code is 4.
+/// `--overwrite` undoes them. If the cluster may have forgotten a delete since the backup, what it
+/// lacks is restored only with `--undelete`, and the exit code is 1 without. An interrupted restore
+/// can be repeated. With a partial backup, the exit code is 4.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The folder that `quorate backup` wrote
     #[arg(value_name = "DIR")]
     folder: PathBuf,
     /// Only check the backup; this needs no cluster
-    #[arg(long, conflicts_with_all = ["overwrite", "dry_run", "bump", "prefixes", "keys"])]
+    #[arg(long, conflicts_with_all = ["overwrite", "undelete", "dry_run", "bump", "prefixes", "keys"])]
     check: bool,
     /// Make each key equal to the backup, undoing later writes and deletes; keys that the backup
     /// lacks stay
     #[arg(long)]
     overwrite: bool,
+    /// Restore what the cluster lacks even if it may have been deleted, as after a loss of data
+    #[arg(long, conflicts_with = "overwrite")]
+    undelete: bool,
     /// List what would change, and write nothing
     #[arg(long)]
     dry_run: bool,
@@ -76,7 +80,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 
 fn restore(session: &Arc<Session>, archive: &Archive, args: &Args) -> anyhow::Result<ExitCode> {
     let prepared = checks::plan(session, archive, args).and_then(|plan| {
-        let restorer = Restorer::new(session, &plan, &archive.manifest.source, args)?;
+        let restorer = Restorer::new(session, &plan, &archive.manifest, args)?;
         Ok((plan, Arc::new(restorer)))
     });
     let (plan, restorer) = prepared.context("nothing was restored")?;

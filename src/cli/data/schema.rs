@@ -1,10 +1,12 @@
 //! What the records of a cluster mean: its conflict strategy and its keyspaces.
 
+use super::clock;
 use super::session::Session;
 use anyhow::anyhow;
 use quorate_api::Failure;
 use quorate_api::cluster::SCANS;
 use quorate_api::keyspace::{Keyspace, Purge};
+use quorate_config::Timing;
 use quorate_strategies::conflict::Resolver;
 use quorate_strategies::{Choice, Conflict};
 use serde::{Deserialize, Serialize};
@@ -59,6 +61,8 @@ pub struct Description {
     /// Of the agreement.
     pub revision: u64,
     pub purges: Vec<Purge>,
+    /// Every tombstone stays for at least so long.
+    pub grace_ms: u32,
     /// The prefixes for which the user has the role `admin`. None: no role is needed, or known.
     admin_prefixes: Option<Vec<String>>,
     /// The default strategy with all its settings, as JSON.
@@ -72,10 +76,11 @@ impl Description {
         all.is_none_or(|all| all.iter().any(|it| prefix.starts_with(it.as_bytes())))
     }
 
-    /// Waits for a new cluster to activate its features.
+    /// Waits for a new cluster to activate its features, and sets the [`clock`] by it.
     pub fn of(session: &Session) -> Result<Description, Failure> {
         let mut retries = session.retries();
         loop {
+            let asked_us = clock::now_us();
             let members = session.runtime.block_on(session.client.describe_all());
             let agreement = match members.require(SCANS) {
                 Ok(agreement) => agreement,
@@ -95,11 +100,17 @@ impl Description {
                 answer.and_then(|it| it.hello.node.as_ref()?.admin_prefixes.clone());
             let (cluster_id, revision) = (agreement.id, agreement.revision);
             let purges = agreement.purges.clone();
+            let hellos = members.nodes.iter().filter_map(|(_, it)| Some(&it.as_ref().ok()?.hello));
+            let times = Vec::from_iter(hellos.filter_map(|it| it.node.as_ref()?.time));
+            let grace_ms = times.iter().map(|it| it.grace_ms).min();
+            let grace_ms = grace_ms.unwrap_or_else(|| Timing::default().grace_ms());
+            clock::follow(times, asked_us);
             return Ok(Description {
                 cluster_id,
                 schema,
                 revision,
                 purges,
+                grace_ms,
                 admin_prefixes,
                 conflict,
             });

@@ -156,8 +156,3 @@ impl Retries {
         Ok(())
     }
 }
-
-/// Milliseconds since 1970.
-pub fn now_ms() -> u64 {
-    std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64
-}

@@ -4,8 +4,8 @@ mod contents;
 mod meaning;
 
 use super::values::Resolvers;
+use crate::cli::data::clock::now_ms;
 use crate::cli::data::progress::Progress;
-use crate::cli::data::session::now_ms;
 use crate::cli::engine::{above, engine_folder};
 use crate::cli::say;
 use anyhow::ensure;

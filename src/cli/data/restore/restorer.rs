@@ -6,10 +6,11 @@ use super::Args;
 use super::checks::Plan;
 use super::tally::Outcome;
 use crate::cli::data::Bump;
-use crate::cli::data::archive::Source;
+use crate::cli::data::archive::Manifest;
+use crate::cli::data::clock::now_ms;
 use crate::cli::data::key::{Key, fresh_stamp};
 use crate::cli::data::schema::{Kind, Kinds};
-use crate::cli::data::session::{PAGE_KEYS, Session, now_ms};
+use crate::cli::data::session::{PAGE_KEYS, Session};
 use bytes::Bytes;
 use quorate_api::Failure;
 use quorate_api::keyspace::Keyspace;
@@ -31,8 +32,9 @@ pub struct Restorer {
     bump: Bump,
     /// Whether the cluster has no record under the backup's prefix, so no key needs a read.
     is_empty: bool,
-    /// The backup is of another cluster, so a key may have another history there.
-    is_foreign: bool,
+    /// From then on, the cluster may have forgotten a delete that came after the backup. None: the
+    /// backup is of another cluster, or the operator accepts that.
+    forgets_at_ms: Option<u64>,
     /// The keyspaces that this restore creates. They have no records either.
     created: Vec<Keyspace>,
     /// For a dry run of a merge: the deleted linearizable keys, which a get cannot tell from new
@@ -44,9 +46,12 @@ impl Restorer {
     pub fn new(
         session: &Arc<Session>,
         plan: &Plan,
-        source: &Source,
+        manifest: &Manifest,
         args: &Args,
     ) -> anyhow::Result<Restorer> {
+        let source = &manifest.source;
+        let is_guarded = source.cluster_id == plan.target.cluster_id.to_string() && !args.undelete;
+        let grace_ms = u64::from(plan.target.grace_ms);
         let records = |prefix: &str| {
             (Bytes::new(), Scan::new(prefix.to_string(), PAGE_KEYS, Detail::Records))
         };
@@ -76,7 +81,7 @@ impl Restorer {
             dry_run: args.dry_run,
             bump: args.bump.clone(),
             is_empty,
-            is_foreign: source.cluster_id != plan.target.cluster_id.to_string(),
+            forgets_at_ms: is_guarded.then(|| manifest.started_at_ms.saturating_add(grace_ms)),
             created: plan.missing.clone(),
             deleted,
         })
@@ -89,8 +94,11 @@ impl Restorer {
             Kind::Merged(_) | Kind::Unknown => Key::merged(&self.session, name),
         };
         if self.is_empty || self.kinds.keyspace(name).is_some_and(|it| self.created.contains(it)) {
-            self.write(&key, backup).await?;
             let has_value = backup.ends_at_ms().is_none_or(|ms| ms > now_ms());
+            if has_value && self.may_undelete() {
+                return Ok(Outcome::Undecided);
+            }
+            self.write(&key, backup).await?;
             return Ok(if has_value { Outcome::Written } else { Outcome::Unchanged });
         }
         match kind {
@@ -102,11 +110,19 @@ impl Restorer {
             Kind::Linearizable => self.fill(&key, name, backup).await,
             Kind::Unknown => {
                 let before = key.get().await?.values;
+                if self.may_undelete() && !shows_the_same(&before, &live_values(backup)) {
+                    return Ok(Outcome::Undecided);
+                }
                 self.write(&key, backup).await?;
                 let after = key.get().await?.values;
                 Ok(compare(&before, &after, &live_values(backup)))
             }
         }
+    }
+
+    /// Whether a value that the cluster lacks may have been deleted without a trace.
+    fn may_undelete(&self) -> bool {
+        !self.overwrite && self.forgets_at_ms.is_some_and(|ms| ms <= now_ms())
     }
 
     async fn write(&self, key: &Key<'_>, record: &Record) -> Result<(), Failure> {
@@ -125,20 +141,29 @@ impl Restorer {
             return Ok(Outcome::Unchanged);
         }
         let Some(current) = key.record(&read).await? else {
+            if self.may_undelete() && !wanted.values.is_empty() {
+                return Ok(Outcome::Undecided);
+            }
             self.write(key, backup).await?;
             return Ok(compare(&[], &wanted.values, &wanted.values));
         };
-        if self.is_foreign && resolver.folding().is_some_and(|it| !it.can_merge(&current, backup)) {
+        // After a loss, even the same cluster may have another history of the key.
+        let is_decided = self.forgets_at_ms.is_some() && !self.may_undelete();
+        if !is_decided && resolver.folding().is_some_and(|it| !it.can_merge(&current, backup)) {
             return Ok(Outcome::Impossible(FOLDED.to_string()));
         }
         let merged = resolver.merge(&current, backup);
         if let Some(outcome) = too_large(&merged) {
             return Ok(outcome);
         }
+        let [before, after] = [&current, &merged].map(|it| resolver.answer(it, now_ms).values);
+        // The key may have been written anew after a delete, unless the backup is simply ahead.
+        if self.may_undelete() && merged != *backup && !shows_the_same(&before, &after) {
+            return Ok(Outcome::Undecided);
+        }
         if merged != current {
             self.write(key, backup).await?;
         }
-        let [before, after] = [current, merged].map(|it| resolver.answer(&it, now_ms).values);
         Ok(compare(&before, &after, &wanted.values))
     }
 
@@ -176,6 +201,9 @@ impl Restorer {
         let (before, wanted) = (key.get().await?.values, live_values(backup));
         if !before.is_empty() {
             return Ok(compare(&before, &before, &wanted));
+        }
+        if self.may_undelete() && !wanted.is_empty() {
+            return Ok(Outcome::Undecided);
         }
         let is_taken = match self.dry_run {
             true => !self.deleted.contains(name),

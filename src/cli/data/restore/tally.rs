@@ -19,6 +19,8 @@ pub enum Outcome {
     Superseded,
     /// Other values, to which the backup has contributed.
     Merged,
+    /// Other values, as before. What the backup would add may have been deleted, or lost.
+    Undecided,
     /// Other values, for this reason.
     Impossible(String),
 }
@@ -34,6 +36,7 @@ pub struct Tally {
     unchanged: u64,
     superseded: u64,
     merged: u64,
+    undecided: u64,
     impossible: u64,
     pub skipped: u64,
     pub bumped: u64,
@@ -56,6 +59,7 @@ impl Tally {
             Outcome::Unchanged => (&mut self.unchanged, "unchanged", false),
             Outcome::Superseded => (&mut self.superseded, "superseded", self.dry_run),
             Outcome::Merged => (&mut self.merged, "merged", true),
+            Outcome::Undecided => (&mut self.undecided, "undecided", true),
             Outcome::Impossible(_) => (&mut self.impossible, "impossible", true),
         };
         *count += 1;
@@ -90,15 +94,20 @@ impl Tally {
                  rolls them back"
             ));
         }
+        if self.undecided > 0 {
+            say("the backup is older than the tombstone grace period, so what the undecided keys \
+                 lack may have been deleted since. If it was lost, restore it with `--undelete`");
+        }
         print_result(self.json, || self.document(), || self.sentence())?;
-        Ok(if self.impossible > 0 { ExitCode::from(FAILED) } else { success })
+        Ok(if self.undecided + self.impossible > 0 { ExitCode::from(FAILED) } else { success })
     }
 
-    fn others(&self) -> [(&'static str, u64); 5] {
+    fn others(&self) -> [(&'static str, u64); 6] {
         [
             ("unchanged", self.unchanged),
             ("superseded", self.superseded),
             ("merged", self.merged),
+            ("undecided", self.undecided),
             ("impossible", self.impossible),
             ("skipped", self.skipped),
         ]
