@@ -3,6 +3,7 @@
 mod each_file;
 mod export;
 mod marks;
+mod past;
 mod running;
 
 use crate::common::Cluster;

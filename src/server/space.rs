@@ -59,6 +59,9 @@ pub async fn watch_space(node: Arc<NodeHandle>, identity: Weak<Identity>) {
             {
                 tracing::debug!("cannot write the identity again: {error}");
             }
+            if before == Space::Enough {
+                watched.storage.mark_if_idle();
+            }
             seen
         };
         let Ok((stats, mut room)) = tokio::task::spawn_blocking(look).await else { return };

@@ -60,6 +60,10 @@ const STALL_US: u64 = 50_000;
 
 /// So many quick commits in a row, and the driver may wait for a small one.
 const QUICK_COMMITS: u32 = 64;
+
+/// See [`Storage::mark_if_idle`].
+const IDLE: Bytes = Bytes::from_static(b"nidle");
+const IDLE_US: u64 = 200_000;
 const SMALL_BYTES: usize = 64 << 10;
 const SMALL_SAVES: usize = 6;
 
@@ -105,6 +109,8 @@ pub struct Storage {
     pub durations: Durations,
     /// Since the last slow one.
     quick_commits: AtomicU32,
+    /// When the latest commit ended. 0: a mark follows it in the log.
+    unmarked_us: AtomicU64,
     pub window: Window,
     distrusted_until_us: AtomicU64,
     /// One for each thread.
@@ -271,6 +277,7 @@ impl Storage {
             durations: Durations::default(),
             window: Window::default(),
             quick_commits: AtomicU32::new(0),
+            unmarked_us: AtomicU64::new(0),
             distrusted_until_us: AtomicU64::new(0),
             watchdogs: Default::default(),
             reported: Mutex::default(),
@@ -401,6 +408,7 @@ impl Storage {
         let result = self.engine.commit_with(writes, sync).map_err(|error| error.to_string());
         let took_us = self.clocks.true_us() - begun_us;
         self.durations.record(Access::Commit, begun_us, begun_us + took_us);
+        self.unmarked_us.store(begun_us + took_us, Relaxed);
         if took_us > STALL_US {
             self.distrusted_until_us.store(begun_us + 100 * took_us.min(1_000_000), Relaxed);
         }
@@ -413,6 +421,20 @@ impl Storage {
             tracing::error!(records = tickets.len(), "commit failed: {error}");
         }
         Inbound::Saved { tickets, result }
+    }
+
+    /// Damage to the last batch of a log looks like a write that a crash has interrupted. So once
+    /// commits have ceased, this adds a batch that nobody would miss. It needs no fsync.
+    pub fn mark_if_idle(&self) {
+        let ended_us = self.unmarked_us.load(Relaxed);
+        if ended_us > 0
+            && self.clocks.true_us() >= ended_us + IDLE_US
+            && self.unmarked_us.compare_exchange(ended_us, 0, Relaxed, Relaxed).is_ok()
+        {
+            let mark = Write::Put { key: IDLE, value: Bytes::from_static(b"1") };
+            // The next commit reports a failure.
+            let _ = self.engine.commit_with(vec![mark], Some(SyncPolicy::Never));
+        }
     }
 
     /// Forgets that data was read from the others: durably, and on the caller's thread.

@@ -58,8 +58,8 @@
 //! # Caveats
 //!
 //! * If a bit flips in the last records that were synchronised, they look like an interrupted
-//!   write, and are dropped. There are no later records that could prove that they were durable. A
-//!   second write after each fsync could prove it.
+//!   write, and are dropped. There are no later records that could prove that they were durable. So
+//!   a node adds such a record when it becomes idle.
 //! * A salvage keeps what is before the first hole. The rest, in files `*.salvaged`, is not merged
 //!   back: that would take a tool that knows which changes may be applied out of order.
 //! * Dropped bytes are counted as far as headers are left. A torn record without its header cannot
