@@ -64,11 +64,6 @@ impl Clock {
         Stamp::new(self.actor, self.last)
     }
 
-    /// The microseconds of the timestamp with which the version of a register begins.
-    pub fn micros_of(version: &[u8]) -> u64 {
-        version.first_chunk().map_or(0, |it| u64::from_be_bytes(*it) >> COUNTER_BITS)
-    }
-
     pub fn actor(&self) -> u64 {
         self.actor
     }

@@ -121,7 +121,9 @@ impl<'a> KeyProtocol<'a> {
         match self {
             KeyProtocol::Quorum(_) => true,
             // A copy is not a vote, and only a majority can let a value expire.
-            KeyProtocol::Paxos { .. } => !acceptor::is_copy(record) && !ctx.has_expired(record),
+            KeyProtocol::Paxos { .. } => {
+                !acceptor::is_copy(record) && !ctx.is_past(acceptor::expires_at_ms(record))
+            }
         }
     }
 

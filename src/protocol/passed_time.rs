@@ -8,7 +8,6 @@
 //! The time between two runs counts as such a step, unless a peer has run throughout. For that, the
 //! passed time is saved together with records.
 
-use crate::clock::Clock;
 use crate::view::View;
 use crate::{Effect, Health, Now, storage};
 use quorate_storage::Engine;
@@ -68,7 +67,6 @@ pub(crate) struct PassedTime {
     /// The value of `seconds` on the disk.
     saved_s: u64,
     gap: Option<Gap>,
-    step: Option<Step>,
 }
 
 /// The time between the last run and this one, while it does not count.
@@ -79,22 +77,15 @@ struct Gap {
     started_us: u64,
 }
 
-/// The recent steps of the wall clock, taken together.
-struct Step {
-    forward_us: u64,
-    /// Both clocks after the latest one.
-    ended: Now,
-}
-
 fn lead_us(now: Now) -> i64 {
     now.wall_us.wrapping_sub(now.mono_us) as i64
 }
 
 impl PassedTime {
     pub fn new(now: Now) -> PassedTime {
-        let (window_ends_us, seconds, compare_at_us, saved_s, gap, step) = Default::default();
+        let (window_ends_us, seconds, compare_at_us, saved_s, gap) = Default::default();
         let leads_us = [lead_us(now); 2];
-        PassedTime { leads_us, window_ends_us, seconds, compare_at_us, saved_s, gap, step }
+        PassedTime { leads_us, window_ends_us, seconds, compare_at_us, saved_s, gap }
     }
 
     /// Goes on from where an earlier run has ended.
@@ -112,34 +103,17 @@ impl PassedTime {
         }
     }
 
-    /// The wall clock has moved by so much more than the monotonic one.
-    pub fn stepped(&mut self, by_us: i64, now: Now) {
-        let before_us = self.step.take().map_or(0, |it| it.forward_us);
-        let forward_us = before_us.saturating_add_signed(by_us);
-        self.step = (forward_us > 0).then_some(Step { forward_us, ended: now });
-    }
-
-    /// The wall clock without its recent steps, if a version is from before their end.
-    pub fn wall_us_for(&self, version: &[u8], now: Now) -> u64 {
-        let step = self.step.as_ref().filter(|it| Clock::micros_of(version) < it.ended.wall_us);
-        now.wall_us.saturating_sub(step.map_or(0, |it| it.forward_us))
-    }
-
     /// Is called at each judgement. Unless it `is_awaited`, the clocks are compared only rarely.
     pub fn follow(&mut self, view: &View, now: Now, is_awaited: bool) {
         let grace_us = u64::from(view.settings.timing.grace_ms()) * 1_000;
         if view.is_ahead {
             self.leads_us = [self.least_lead_us(); 2];
-        } else {
-            if now.mono_us >= self.window_ends_us {
-                self.leads_us = [lead_us(now), self.leads_us[0]];
-                self.window_ends_us = now.mono_us + grace_us;
-            }
-            let has_lasted = |since_us: u64| now.mono_us >= since_us + grace_us;
-            self.step.take_if(|it| has_lasted(it.ended.mono_us));
-            self.gap
-                .take_if(|it| has_lasted(it.started_us) || view.peer_clocks.ran_since(it.from_s));
+        } else if now.mono_us >= self.window_ends_us {
+            self.leads_us = [lead_us(now), self.leads_us[0]];
+            self.window_ends_us = now.mono_us + grace_us;
         }
+        let has_lasted = |it: &Gap| now.mono_us >= it.started_us + grace_us && !view.is_ahead;
+        self.gap.take_if(|it| has_lasted(it) || view.peer_clocks.ran_since(it.from_s));
         self.leads_us[0] = self.leads_us[0].min(lead_us(now));
         if (is_awaited || now.mono_us >= self.compare_at_us)
             && let Some(seconds) = self.compare(view, now)

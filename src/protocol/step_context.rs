@@ -11,13 +11,13 @@ use super::membership::Membership;
 use super::passed_time::PassedTime;
 use super::routing::{Owners, Routing};
 use super::summary::RecordSummary;
-use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup, acceptor};
+use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup};
 use bytes::Bytes;
 use quorate_api::cluster::{Agreement, PROBES};
 use quorate_api::extension::{Extension, Probe};
 use quorate_api::{KeyRequest, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Record, Resolver, Stamp};
+use quorate_strategies::conflict::{Resolver, Stamp};
 use quorate_strategies::handoff::HintKeeper;
 use std::collections::VecDeque;
 
@@ -127,14 +127,9 @@ impl<'a> StepContext<'a> {
     }
 
     /// Whether the value of a register has expired. It lasts through its last millisecond, since
-    /// its start was rounded down. A step of the clock does not shorten it.
-    pub fn is_past(&self, version: &[u8], expires_at_ms: Option<u64>) -> bool {
-        expires_at_ms.is_some_and(|ms| ms < self.passed_time.wall_us_for(version, self.now) / 1_000)
-    }
-
-    pub fn has_expired(&self, register: &Record) -> bool {
-        let version = register.first().map(|it| it.version).unwrap_or_default();
-        self.is_past(version, acceptor::expires_at_ms(register))
+    /// its start was rounded down.
+    pub fn is_past(&self, expires_at_ms: Option<u64>) -> bool {
+        expires_at_ms.is_some_and(|ms| ms < self.now.wall_us / 1_000)
     }
 
     /// A new, unique stamp for a version.

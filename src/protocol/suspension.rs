@@ -33,8 +33,8 @@ pub(crate) struct Timekeeper {
 
 /// How the wall clock has moved against the monotonic one since the latest step.
 pub(crate) struct Jump {
-    /// By how much, unless that is noise. If it went forward, the machine may have been frozen.
-    pub by_us: Option<i64>,
+    /// For how long the machine may have been frozen.
+    pub frozen_us: Option<i64>,
     /// Whether [`Timekeeper::compare_wall_clocks`] is due.
     pub needs_comparison: bool,
 }
@@ -101,9 +101,9 @@ impl Timekeeper {
         let passed_us = now.mono_us.wrapping_sub(before.mono_us) as i64;
         let jump_us = (now.wall_us.wrapping_sub(before.wall_us) as i64).wrapping_sub(passed_us);
         // NTP may slew the wall clock by a tenth.
-        let by_us = Some(jump_us).filter(|us| us.saturating_abs() > FROZEN_US + passed_us / 10);
+        let frozen_us = Some(jump_us).filter(|us| *us > FROZEN_US + passed_us / 10);
         // Silence does not put a clock right.
         let change_us = if self.is_ahead { jump_us.saturating_neg() } else { jump_us };
-        Jump { by_us, needs_comparison: change_us > FROZEN_US }
+        Jump { frozen_us, needs_comparison: change_us > FROZEN_US }
     }
 }

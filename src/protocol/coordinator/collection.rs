@@ -43,9 +43,9 @@ pub(super) use pass::Collection;
 
 use super::gather::Gathered;
 use super::{Purpose, UNTRACKED};
-use crate::Branch;
 use crate::notes::{Found, Note, Times, ended_ms, register_ended_ms};
 use crate::step_context::StepContext;
+use crate::{Branch, acceptor};
 use bytes::Bytes;
 use quorate_api::cluster::{FOLDING, MAINTENANCE};
 use quorate_api::{KeyRequest, Message};
@@ -70,7 +70,7 @@ impl Collection {
         let found =
             result.as_ref().ok().map(Option::as_ref).filter(|_| epoch == ctx.routing.epoch());
         // A value may only seem expired.
-        let is_doubtful = |ms| ms < ctx.now.wall_us / 1_000 && ms / 1_000 > ctx.passed_s;
+        let is_doubtful = |ms| ctx.is_past(Some(ms)) && ms / 1_000 > ctx.passed_s;
         let found = found.filter(|it| !it.and_then(Record::ends_at_ms).is_some_and(is_doubtful));
         // A repair is not synchronised, and that owner may have shown an old value until now.
         if let Some((note, differed)) = self.reading_mut(key).filter(|_| has_differed) {
@@ -82,7 +82,9 @@ impl Collection {
         }
         let next = found.and_then(|record| match ctx.protocol_of(key).resolver() {
             Some(_) => purpose.next(ctx),
-            None => record.is_some_and(|it| ctx.has_expired(it)).then_some(Purpose::Expire),
+            None => {
+                ctx.is_past(record.and_then(acceptor::expires_at_ms)).then_some(Purpose::Expire)
+            }
         });
         if next.is_some() {
             return next;

@@ -103,7 +103,7 @@ impl Register {
     }
 
     fn expire(&mut self, ctx: &mut StepContext) -> Result<(), Failure> {
-        if ctx.is_past(&self.version, self.value.as_ref().and_then(|it| it.expires_at_ms)) {
+        if ctx.is_past(self.value.as_ref().and_then(|it| it.expires_at_ms)) {
             if ctx.is_ahead {
                 let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
                 return Err(Failure::Overloaded { what });

@@ -24,7 +24,7 @@ use super::{ClientRequest, FollowUp, conclude, describe};
 use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use crate::wheel::TICK_US;
-use crate::{cursor, storage};
+use crate::{acceptor, cursor, storage};
 use bytes::Bytes;
 use probe::Probe;
 use quorate_api::scan::{self, Detail, Entry, LIMIT_MAX, ListRequest, PAGE_BYTES, Page};
@@ -380,7 +380,7 @@ impl Scan {
         // No majority has replaced such a value by a tombstone.
         let is_past_lease = !is_confirmed
             && matches!(protocol, KeyProtocol::Paxos { .. })
-            && ctx.has_expired(&record);
+            && ctx.is_past(acceptor::expires_at_ms(&record));
         let entry = match self.query.detail {
             Detail::Records => protocol.backed_up(record).map(|it| Entry::of_record(key, it)),
             _ if is_past_lease => None,

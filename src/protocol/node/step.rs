@@ -67,11 +67,8 @@ impl Node {
     fn run(&mut self, now: Now, out: &mut Vec<Effect>, handle: impl Handle) {
         self.time.notice_suspension(now, self.membership.judge_due_us());
         let jump = self.time.advance(now);
-        if let Some(by_us) = jump.by_us {
-            self.passed_time.stepped(by_us, now);
-            if by_us > 0 {
-                self.age(now, by_us, out);
-            }
+        if let Some(frozen_us) = jump.frozen_us {
+            self.age(now, frozen_us, out);
         }
         if jump.needs_comparison {
             self.time.compare_wall_clocks(now, &self.settings, &mut self.peer_clocks);

@@ -21,15 +21,11 @@ atomic n1 k delete equals=ann
    118.800 ms  n1 atomic k expire ttl=1s equals=ann: skipped (quorum, 2 of 3) after 0.400 ms
    119.200 ms  n1 atomic k delete equals=ann: skipped (quorum, 2 of 3) after 0.400 ms
 
-# n3 starts with a fast clock, and the hybrid clocks follow. The others go by their own wall clocks.
-kill n3
+# n3 jumps ahead, and the hybrid clocks follow. The others still go by their own wall clocks.
 clock n3 offset=+5s
-restart n3
 tick 300ms
 get n1 k
 ---
-   119.600 ms  n3 hears n1 n2
-   119.800 ms  n1 hears n3, n2 hears n3
    419.600 ms  n1 get k: bob (quorum, 2 of 3) after 0.400 ms
 
 # Once n3 has seen it expired, even in a scan, it is gone for all.
