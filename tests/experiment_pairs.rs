@@ -42,6 +42,8 @@ fn a_part_of_a_run_has_its_numbers_and_so_has_a_choice_that_behaves_alike() {
     assert_eq!(numbers(&part, "101"), expected);
     // Not even the narrowest guard has a doubt.
     whole.says("compare results/e --fail-if 'read.mean > 1.0001x'", 0);
+    let ranked = whole.says("experiment e.yaml --set 'answer={lowest: read.mean}'", 3);
+    assert!(ranked.contains("The choice had no effect"), "{ranked}");
 }
 
 const CUT: &str = "name: x

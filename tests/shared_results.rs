@@ -152,6 +152,8 @@ fn nothing_is_run_or_contacted_without_consent() {
 fn what_stays_inside_needs_no_consent() {
     let (it, _) = Download::new(&json!({}));
     fs::write(it.at("run/t.csv"), "key,op\na,get\n").unwrap();
+    // A folder is no workload file.
+    fs::create_dir(it.at("a")).unwrap();
     for changes in [
         json!({"target": "http"}),
         json!({"matrix": {"target": ["quorate", {"resp": {"pipeline": false}}]}}),

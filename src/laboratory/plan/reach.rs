@@ -115,7 +115,7 @@ fn of_target(value: &Value) -> Option<Reach> {
 
 fn of_workload(source: &Source, value: &Value) -> Option<Reach> {
     if let Some(name) = value.as_str() {
-        let is_file = source.folder().join(name).exists() || Path::new(name).exists();
+        let is_file = source.folder().join(name).is_file() || Path::new(name).is_file();
         let effect = "read this workload file, and the files that it names";
         return (is_file || Workload::named(name).is_err()).then(|| planned(effect, value));
     }

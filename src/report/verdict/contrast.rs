@@ -201,12 +201,13 @@ impl Contrast {
         let censoring = censoring
             .or(is_unfinished.then_some(Reason::Unfinished))
             .or(has_failed.then_some(Reason::Failures));
+        let is_identical = is_paired && values[0] == values[1];
         let reason = match measured {
             None if is_unfinished => Reason::Unfinished,
             None => Reason::FewRepeats,
             Some(measured) => censoring
                 .filter(|it| measured <= ALPHA || *it != Reason::LateSends)
-                .unwrap_or(Reason::Noise),
+                .unwrap_or(if is_identical { Reason::Identical } else { Reason::Noise }),
         };
         // A value that is only a lower bound is not shown to be below another.
         let mut finished = (0..pairs.len()).filter(|load| pairs[*load][upper].unfinished() == 0);

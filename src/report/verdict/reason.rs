@@ -35,6 +35,7 @@ pub(crate) enum Reason {
     FewMisses,
     FewRepeats,
     Noise,
+    Identical,
     NearLimit,
     NoiseFloor,
     Reversal,
@@ -94,6 +95,10 @@ impl Reason {
             Self::FewRepeats => ("there are too few repeats for a significance test", MORE),
             Self::FewMisses => ("too few trials missed the higher rate to rule out chance", MORE),
             Self::Noise => ("the difference is not statistically significant", REPEAT),
+            Self::Identical => (
+                "each pair of their trials gave the same value",
+                "The choice had no effect in these trials: `tolerance` accepts a tie.",
+            ),
             Self::NearLimit => ("the trials vary too much to tell the side of the limit", REPEAT),
             Self::NoiseFloor => ("two identical clusters differed by as much", REPEAT),
             Self::Reversal => (

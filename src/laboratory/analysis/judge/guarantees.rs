@@ -33,9 +33,11 @@ fn ruled_out(planned: &Planned) -> Vec<Quantity> {
     }
     let keeps_order = !planned.is_by_clocks() || 2 * cell.w > cell.n;
     let is_fresh = keeps_order && planned.quorums_intersect().unwrap_or(cell.r + cell.w > cell.n);
+    // Without timestamps, a delete removes only what its read has found.
+    let deletes_all = is_fresh || planned.is_by_clocks() || !planned.removes_records();
     let by_quorums = [
         (STALE_READS_SHARE, is_fresh),
-        (LOST_WRITES, keeps_order),
+        (LOST_WRITES, keeps_order && deletes_all),
         (LOST_UPDATES, !planned.is_by_clocks()),
         (BROKEN_READ_YOUR_WRITES, is_fresh),
         (BROKEN_MONOTONIC_READS, false),
@@ -70,6 +72,22 @@ mod tests {
             let text = format!("{{name: x, question: y, load: {{rate: 9}}, {settings}}}");
             let plan = crate::plan::of_file(&Source { file: "x.yaml".to_string(), text });
             assert_eq!(contradicted(&plan.trials[0], &found), expected, "{settings}");
+        }
+    }
+
+    #[test]
+    fn a_delete_that_may_miss_a_write_is_no_contradiction() {
+        let found = Judgement { measures: vec![LOST_WRITES.of(1.0, 10)], ..Judgement::default() };
+        for (r, kind, is_ruled_out) in
+            [(1, "delete", false), (2, "delete", true), (1, "update", true)]
+        {
+            let text = format!(
+                "{{name: x, question: y, load: {{rate: 9}}, \
+                 workload: {{base: a, proportions: {{read: 0.5, {kind}: 0.5}}}}, \
+                 cluster: {{replication: {{r: {r}}}, strategies: {{conflict: vector_clock}}}}}}"
+            );
+            let plan = crate::plan::of_file(&Source { file: "x.yaml".to_string(), text });
+            assert_eq!(contradicted(&plan.trials[0], &found).len(), usize::from(is_ruled_out));
         }
     }
 }
