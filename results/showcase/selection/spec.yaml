@@ -146,6 +146,15 @@ matrix:
         slow: constant(20ms)
         at_s: 34
         for_s: 2
+  - busy_disks:
+    - disk:
+        node: 2
+        slow: exponential(0.8ms)
+        at_s: 0
+    - disk:
+        node: 3
+        slow: exponential(0.8ms)
+        at_s: 0
   strategies.selection:
   - local_first
   - random
@@ -161,6 +170,7 @@ retry_disturbed: 2
 draw_rings: true
 targets: []
 faults: []
+serial_reads: true
 figures:
 - x: selection
   "y":
@@ -171,7 +181,8 @@ figures:
   panels:
   - links
   rename:
-    healthy: healthy disks
+    busy_disks: busy disks
+    healthy: idle disks
     hedged percentile 70: hedged at p70
     hedged percentile 95: hedged at p95
     "home-second 0ms, home-third 0ms": Equal sites
