@@ -50,7 +50,7 @@ n3 holds k: old (n1 at 2500.550 ms); record 5299
  47802.950 ms  n2 lives in epoch 4
  47802.950 ms  n3 lives in epoch 4
  47802.950 ms  n4 lives in epoch 4
- 50104.200 ms  n3 has read its data from the other owners
+ 49904.600 ms  n3 has read its data from the other owners
  50301.200 ms  n1 has read its data from the other owners
  50301.200 ms  n2 has read its data from the other owners
  50501.100 ms  n1 lives in epoch 5
