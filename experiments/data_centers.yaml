@@ -6,6 +6,8 @@
 # Expected: local levels stay fast and available on both sides, but miss remote writes. `quorum`
 # pays the round trip to the nearest data centre and fails in `europe`. `each_quorum` pays the
 # longest one and fails everywhere during the cut. No level loses an acknowledged write.
+#
+# Duration: up to 7 minutes.
 name: data_centers
 question: What does each consistency level cost across three data centres?
 answer: {lowest: read.p50, where: [durability, "stale_reads = 0", "failed < 50%"]}

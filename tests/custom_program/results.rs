@@ -13,7 +13,7 @@ cluster: {nodes: 2, replication: {n: 2}, engine: memory, timing: {heartbeat_inte
 load: {mode: none}
 phases: {settle_s: 0, warm_up_s: 0, measure_s: 0.5}
 retry_disturbed: 0
-repeats: 4
+repeats: 5
 matrix:
   backend: [simulation, processes: {repeats: 1}]
   strategies.detection: [moving_average: {intervals: 2}, moving_average: {intervals: 20}]

@@ -58,7 +58,7 @@ fn a_restore_counts_what_it_did_and_a_rollback_changes_only_selected_keys() {
 }
 
 #[test]
-fn a_folded_counter_of_another_cluster_erases_no_increment() {
+fn a_folded_counter_erases_no_increment() {
     let counters = "keyspaces: [{name: n, prefix: 'n:', conflict: {crdt: {type: pn_counter}}}]";
     let quick = "timing: {tombstone_grace_ms: 1000, max_clock_drift_ms: 100, \
                  read_timeout_ms: 1000, write_timeout_ms: 1000}";
@@ -75,12 +75,13 @@ fn a_folded_counter_of_another_cluster_erases_no_increment() {
     let token = || source.request(1, "GET", "/v1/kv/n:1", &[], b"").header("etag").map(str::len);
     until("the counter is folded", || token().is_some_and(|length| length < 500));
     let (ours, theirs) = (backup(&source), backup(&target));
-    for (cluster, folder, total) in [(&target, &ours, "1000"), (&source, &theirs, "13")] {
+    // The source cannot show that it has not lost the early row before it folded the others.
+    let cases = [(&target, &ours, "1000"), (&source, &theirs, "13"), (&source, &early, "13")];
+    for (cluster, folder, total) in cases {
         let (code, _, said) = restore(cluster, folder, "");
         assert!(code == 1 && said.contains("has folded its old increments"), "{said}");
         assert_eq!(values(cluster), json!({ "n:1": total }));
     }
-    assert_eq!(restore(&source, &early, "").1, "restored 0 keys; 1 superseded\n");
     assert_eq!(restore(&target, &ours, "--overwrite").0, 0);
     assert_eq!(values(&target), json!({"n:1": "13"}));
 }

@@ -38,14 +38,14 @@ pub struct Args {
     #[arg(value_name = "DIR")]
     folder: PathBuf,
     /// Only check the backup; this needs no cluster
-    #[arg(long, conflicts_with_all = ["overwrite", "undelete", "dry_run", "bump", "prefixes", "keys"])]
+    #[arg(long, conflicts_with_all = ["overwrite", "dry_run", "bump", "prefixes", "keys"])]
     check: bool,
     /// Make each key equal to the backup, undoing later writes and deletes; keys that the backup
     /// lacks stay
     #[arg(long)]
     overwrite: bool,
     /// Restore what the cluster lacks even if it may have been deleted, as after a loss of data
-    #[arg(long, conflicts_with = "overwrite")]
+    #[arg(long, conflicts_with_all = ["overwrite", "check"])]
     undelete: bool,
     /// List what would change, and write nothing
     #[arg(long)]

@@ -10,7 +10,8 @@ fn streaming_keeps_its_rate_and_resumes_after_a_crash() {
     (0..100).for_each(|number| drop(token(cluster.call(1, large(number, 8)))));
     cluster.settle();
     let id = NodeId(3);
-    let all = cluster.disks.insert(id, BTreeMap::new()).unwrap();
+    let mut all = cluster.disks.insert(id, BTreeMap::new()).unwrap();
+    all.remove(&crate::storage::PASSED);
     // Two sources have 1 MB each. Each start waits for 2 s, and then has time for 1.2 MB.
     for (incarnation, bytes) in [(101, 1_200_000..1_350_000), (102, 650_000..850_000)] {
         cluster.boot(id, incarnation);

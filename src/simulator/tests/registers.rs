@@ -90,35 +90,32 @@ fn the_promise_of_a_dead_proposer_is_removed_after_a_scrub() {
     assert!(!world.ids().any(|id| holds(&world, id)));
 }
 
-/// `k` and `k2` are held. `k` is released, and its tombstone removed. Also returns the records of
-/// n3 from before the release.
-fn with_snapshot() -> (World, Vec<Write>) {
-    use std::ops::Bound::Excluded;
-    let (mut world, (after, until)) = (world(), quorate_protocol::storage::all_records());
+/// `k` and `k2` are held, and each disk gets a snapshot. `k` is released, and its tombstone
+/// removed.
+fn with_snapshots() -> World {
+    let mut world = world();
     ["k2", "k"].into_iter().for_each(|key| drop(call(&mut world, 1, put(key, "held"))));
     run(&mut world, 100 * MS);
-    let records = world.disk(NodeId(3)).unwrap().scan(Excluded(&after), Excluded(&until), 1_000);
+    (1..=3).for_each(|id| world.take_snapshot(NodeId(id)).unwrap());
     call(&mut world, 1, request("k", Operation::Delete));
     run(&mut world, 60_000 * MS);
     assert!(!world.ids().any(|id| holds(&world, id)));
-    (world, records.unwrap().into_iter().map(|(key, value)| Write::Put { key, value }).collect())
+    world
 }
 
-fn restore(world: &mut World, id: u64, snapshot: &[Write]) {
-    world.files.keeps_identity = true;
+fn restore(world: &mut World, id: u64) {
     world.crash(NodeId(id), Crash::Kill).unwrap();
-    world.start(NodeId(id), StartOptions { empty: true, ..StartOptions::default() }).unwrap();
-    world.disk(NodeId(id)).unwrap().commit(snapshot.to_vec()).unwrap();
+    world.start(NodeId(id), StartOptions { empty: true, restored: true, epoch: None }).unwrap();
 }
 
 #[test]
-fn a_restored_disk_brings_no_released_lock_back_even_if_an_owner_is_late() {
-    let (mut world, snapshot) = with_snapshot();
-    world.crash(NodeId(2), Crash::Process).unwrap();
-    restore(&mut world, 3, &snapshot);
+fn a_restored_disk_brings_no_released_lock_back_even_if_the_owners_are_late() {
+    let mut world = with_snapshots();
+    (1..=2).for_each(|id| world.crash(NodeId(id), Crash::Process).unwrap());
+    restore(&mut world, 3);
     run(&mut world, 10_000 * MS);
-    assert!(holds(&world, NodeId(3)), "n2 may have lost its disk, too");
-    world.start(NodeId(2), StartOptions::default()).unwrap();
+    assert!(holds(&world, NodeId(3)), "the others may have lost their disks, too");
+    (1..=2).for_each(|id| world.start(NodeId(id), StartOptions::default()).unwrap());
     run(&mut world, 10_000 * MS);
     assert!(!world.ids().any(|id| holds(&world, id)));
     assert!(world.disk(NodeId(3)).unwrap().get(&world.storage_key(b"k2")).unwrap().is_some());
@@ -127,14 +124,17 @@ fn a_restored_disk_brings_no_released_lock_back_even_if_an_owner_is_late() {
 }
 
 #[test]
-fn restored_disks_keep_their_registers_if_they_are_a_majority() {
-    let (mut world, snapshot) = with_snapshot();
-    (2..=3).for_each(|id| restore(&mut world, id, &snapshot));
-    run(&mut world, 10_000 * MS);
-    assert!(matches!(call(&mut world, 3, get("k")), quorate_api::Reply::Failed(_)));
-    assert_eq!(world.loss().unwrap().nodes, [2, 3].map(NodeId).into());
-    world.files.consent_us = Some(100 * MS);
-    world.plan_orders();
-    run(&mut world, 1_000 * MS);
-    assert_eq!(values(call(&mut world, 3, get("k"))), ["held"]);
+fn restored_disks_keep_a_released_lock_only_if_no_owner_is_intact() {
+    for (first, expected) in [(2, &[][..]), (1, &["held"])] {
+        let mut world = with_snapshots();
+        (first..=3).for_each(|id| restore(&mut world, id));
+        run(&mut world, 10_000 * MS);
+        assert!(matches!(call(&mut world, 3, get("k")), quorate_api::Reply::Failed(_)));
+        assert_eq!(world.loss().unwrap().nodes, (first..=3).map(NodeId).collect());
+        world.files.consent_us = Some(100 * MS);
+        world.plan_orders();
+        run(&mut world, 1_000 * MS);
+        assert_eq!(values(call(&mut world, 3, get("k"))), expected);
+        assert_eq!(values(call(&mut world, 3, get("k2"))), ["held"]);
+    }
 }

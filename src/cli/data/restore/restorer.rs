@@ -21,8 +21,8 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 const FOLDED: &str = "one of the two counters has folded its old increments, so it is unknown \
-                      whether they include the other's; add the backup's total with `quorate \
-                      increment`, or set it with `--overwrite`";
+                      whether they include the other's. If the cluster lacks the backup's total, \
+                      add it with `quorate increment`, or set it with `--overwrite`";
 
 pub struct Restorer {
     session: Arc<Session>,
