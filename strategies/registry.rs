@@ -512,7 +512,10 @@ mod tests {
             for field in fields((entry.schema)().as_value()) {
                 assert!(snake_case(field.name) && !field.about.is_empty(), "{}", field.name);
                 assert!(field.default.is_some(), "{}: {} has no default", entry.name, field.name);
-                let wrong = Settings::from_iter([(field.name.to_string(), Value::Null)]);
+                // An optional number takes null.
+                let is_optional = field.default.is_some_and(Value::is_null);
+                let wrong = if is_optional { Value::Bool(true) } else { Value::Null };
+                let wrong = Settings::from_iter([(field.name.to_string(), wrong)]);
                 let error = Choice::<F>::new(entry.name, wrong).unwrap_err().to_string();
                 assert!(error.contains(field.name), "{error}");
             }

@@ -693,8 +693,7 @@ mod tests {
             };
             // At a true rate of 5 %, more come about in one test of 500.
             let count = (0..10_000).filter(differ).count();
-            println!("{loads} loads, {repeats} repeats: {count} of 10,000");
-            assert!(count <= 563, "{count}");
+            assert!(count <= 563, "{loads} loads, {repeats} repeats: {count} of 10,000");
         }
     }
 

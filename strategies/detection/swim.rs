@@ -81,9 +81,10 @@ struct Settings {
     /// Peers that are asked to ping a silent target.
     #[schemars(range(min = 0, max = 16))]
     helpers: usize,
-    /// A suspect is down after so many periods, times log₁₀ of the cluster's size if that is above
-    /// 1. With 0, a failed probe marks its target down at once. By default, it is down after the
-    /// paper's 3⌈ln(n + 1)⌉ periods for n nodes; with `lifeguard`, the default is memberlist's 4.
+    /// A suspect is down after so many periods, times log₁₀ of the cluster's size if that is
+    /// above 1. With 0, a failed probe marks its target down at once. By default, it is down after
+    /// the paper's 3⌈ln(n + 1)⌉ periods for n nodes; with `lifeguard`, the default is
+    /// memberlist's 4.
     #[schemars(range(min = 0, max = 50))]
     suspicion_periods: Option<u32>,
     /// Probe all peers in a shuffled order, which bounds the detection time. Otherwise each target

@@ -468,9 +468,9 @@ impl Parser<'_> {
     }
 
     fn start_options(&mut self) -> Result<StartOptions, SyntaxError> {
-        let mut options = StartOptions::default();
-        options.restored = self.peek().is_some_and(|token| token.is("restored"));
-        if options.restored || self.peek().is_some_and(|token| token.is("empty")) {
+        let restored = self.peek().is_some_and(|token| token.is("restored"));
+        let mut options = StartOptions { restored, ..StartOptions::default() };
+        if restored || self.peek().is_some_and(|token| token.is("empty")) {
             self.at += 1;
             options.empty = true;
         }
