@@ -107,24 +107,29 @@ impl<'a> Window<'a> {
         self.accumulates || is_seen(write, to)
     }
 
+    /// A window may have millions of operations, so it is copied as rarely as possible.
     fn is_wrong(&self) -> bool {
-        let clipped: Vec<Operation> =
-            self.places.iter().filter_map(|place| self.clipped(*place)).collect();
+        let mut rest = Vec::with_capacity(self.places.len());
+        rest.extend(self.places.iter().filter_map(|place| self.clipped(*place)));
         let is_early = |it: &Operation| it.outcome == Outcome::Done && it.invoked_us < self.from_us;
-        let (mut early, mut rest): (Vec<Operation>, Vec<Operation>) =
-            clipped.iter().partition(|operation| is_early(operation));
-        early.retain(|write| self.matters(*write, &clipped));
+        let early = rest.iter().copied().filter(|it| is_early(it) && self.matters(*it, &rest));
+        let mut early = Vec::from_iter(early);
+        rest.retain(|it| !is_early(it));
         if early.len() > EARLY_MAX {
             rest.extend(early.drain(..).map(|it| Operation { outcome: Outcome::Unknown, ..it }));
         }
+        let is_wrong = |operations: &mut [Operation]| {
+            if !operations.is_sorted_by_key(|it| it.invoked_us) {
+                operations.sort_by_key(|it| it.invoked_us);
+            }
+            decide(operations, self.continues, BUDGET) == Answer::NotLinearizable
+        };
         // Each of them took effect before the window or in it.
-        (0u32..1 << early.len()).all(|within| {
-            let within = (0..).zip(&early).filter(|(bit, _)| within >> bit & 1 == 1);
-            let mut operations: Vec<Operation> = within.map(|(_, write)| *write).collect();
-            operations.extend(&rest);
-            operations.sort_by_key(|operation| operation.invoked_us);
-            decide(&operations, self.continues, BUDGET) == Answer::NotLinearizable
-        })
+        is_wrong(&mut rest)
+            && (1u32..1 << early.len()).all(|within| {
+                let within = (0..).zip(&early).filter(|(bit, _)| within >> bit & 1 == 1);
+                is_wrong(&mut Vec::from_iter(within.map(|it| it.1).chain(&rest).copied()))
+            })
     }
 
     /// What is certain of an operation within the window. One that ends later may have taken effect
