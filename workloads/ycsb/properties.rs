@@ -98,7 +98,8 @@ impl Properties {
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.entries.values().all(|entry| entry.value.is_empty())
+        // A seed describes no workload.
+        self.entries.iter().all(|(name, entry)| name == "seed" || entry.value.is_empty())
     }
 
     /// The unused names, each with the one that it may be a misspelling of.
