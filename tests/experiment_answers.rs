@@ -158,10 +158,7 @@ fn a_finished_run_can_be_answered_for_each_case() {
     let folder = Folder::with(&format!("{SMALL}answer: {{lowest: all.p50}}\nrepeats: 3\n{matrix}"));
     assert!(folder.says("experiment e.yaml", 3).contains("depends on the load"));
     let said = folder.says("report results/e --for-each proportions", 0);
-    assert!(
-        said.contains("update 0.1: R=1 W=3 has") && said.contains("update 0.9: R=3 W=1 has"),
-        "{said}"
-    );
+    assert!(said.contains("update 0.1 R=1 W=3 ") && said.contains("update 0.9 R=3 W=1 "), "{said}");
     assert!(folder.says("report results/e --for-each mix", 2).contains("--for-each"));
 }
 

@@ -74,7 +74,7 @@ fn a_distribution_and_an_expectation_can_be_about_a_window() {
     assert!((2.0..20.0).contains(&p99), "{p99}");
 
     let said = folder.says("experiment e.yaml --out 2 --set 'expect=write.p50@worst-1s < 20ms'", 1);
-    assert!(said.contains("update p50 4") && said.contains(" ms in the worst 1 s"), "{said}");
+    assert!(said.contains("write p50 4") && said.contains(" ms in the worst 1 s"), "{said}");
     let said = folder.says("experiment e.yaml --out 2 --set 'expect=failed@0-1s < 0.1%'", 1);
     assert!(said.contains("too few operations"), "{said}");
 }

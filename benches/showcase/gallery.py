@@ -8,7 +8,7 @@ from pathlib import Path
 
 from performance import build_of, machine_of
 from plan import GALLERY
-from tables import read_json
+from tables import read_json, table
 
 # From the gallery's page.
 UP = "../.."
@@ -29,6 +29,9 @@ def result(name: str, showcase: Path) -> str:
         answer = read_json(showcase / name / "answer.json")
         cases = [f"* {it['name']}: {it['answer']['sentence']}" for it in answer.get("cases", [])]
         parts += [f"**{run['question']}**", "\n".join(cases) or answer["sentence"]]
+        if "table" in answer:
+            head, rows = answer["table"]["headings"], answer["table"]["rows"]
+            parts[1:] = [answer["sentence"], table(head, rows, texts=len(head))]
     links = [
         f"[Experiment]({UP}/experiments/{name}.yaml)",
         f"[table]({folder}/table.md)",

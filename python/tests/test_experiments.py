@@ -143,7 +143,7 @@ def test_each_case_has_a_verdict():
     asked = {"matrix": matrix, "answer": {"lowest": "read.p50"}, "for_each": ["rate"]}
     verdict = experiments.run({**SMALL, **asked}, progress=False).verdict
     assert verdict.outcome == "undecided" and len(verdict.cases) == 2
-    assert all(case.sentence in str(verdict) for case in verdict.cases.values())
+    assert all(f"case: {name}; best: no verdict" in str(verdict) for name in verdict.cases)
 
 
 @pytest.mark.parametrize("saved", RELEASES, ids=lambda it: it.parent.name)

@@ -8,11 +8,12 @@ use quorate_laboratory::internal::{plan_experiment, read_experiment};
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::run::Options;
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
+use quorate_report::Presentation;
 use quorate_report::answer::{Answer, Outcome};
 use quorate_report::compare::Difference;
 use quorate_report::internal::{
-    PROGRAM_HASH, RunRecord, TrialRecord, answer, difference_of, failed_conditions, other_code,
-    read_record, record_of,
+    PROGRAM_HASH, RunRecord, TrialRecord, difference_of, failed_conditions, other_code,
+    read_record, record_of, summarise,
 };
 use quorate_report::trial::SIMULATION;
 use std::collections::BTreeSet;
@@ -62,7 +63,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let after = read_record(&summary.dir)?;
     let found = difference_of(&before, &after, &[]).map_err(|message| anyhow!(message))?;
     let width = text::terminal_width().unwrap_or(120).max(80);
-    let earlier = answer(&before);
+    let earlier = summarise(&dir, before.clone(), &Presentation::default()).answer;
     let is_simulated = before.info.backend == SIMULATION;
     let (code, verdict) = match is_simulated {
         true => in_simulation(&before, &after),

@@ -19,7 +19,7 @@ pub use crate::store::reader::{read_findings, read_record, read_spec};
 pub use crate::summary::{answer_document, record_of, summarise};
 pub use crate::tidy::cases::split as split_cases;
 pub use crate::tidy::choices::is_world;
+pub use crate::verdict::failed_conditions;
 pub use crate::verdict::goal::{Condition, Goal, Limit, metrics_named};
 pub use crate::verdict::search::RateSearch;
-pub use crate::verdict::{answer, failed_conditions};
 pub use crate::writer::{add_record, extend, reopen_record, write_findings, write_python};

@@ -3,8 +3,8 @@
 use crate::metric::Metric;
 use crate::number;
 use crate::record::{
-    Admitted, BACKEND_LABEL, OTHER_MESSAGES, Provenance, Run, RunRecord, SIMULATION, Selection,
-    Target, TrialRecord,
+    Admitted, Aliases, BACKEND_LABEL, OTHER_MESSAGES, Provenance, Run, RunRecord, SIMULATION,
+    Selection, Target, TrialRecord,
 };
 use crate::tables::cell_tables::{
     FIRST_PERCENTILE, cost_table, is_missed, latency_table, percentiles,
@@ -12,7 +12,7 @@ use crate::tables::cell_tables::{
 use crate::tables::hosts::Hosts;
 use crate::tables::overview::{Overview, Presentation};
 use crate::tables::{fault_table, ledger, measure_tables, stores, violations};
-use crate::text::{shell_word, visible, wrap};
+use crate::text::{Sheet, shell_word, visible, wrap};
 use crate::tidy::cells::{self, Group, Names};
 use crate::verdict::{
     self, ANY_RUN, Answer, Case, Explained, Question, Standings, resume, targets,
@@ -29,6 +29,7 @@ const WIDTH: usize = 120;
 const WARNINGS: usize = 3;
 /// And this many choices that are ruled out.
 const RULED_OUT: usize = 3;
+const VERBOSE: &str = "with --verbose";
 /// Notes begin behind their names.
 const NOTE_INDENT: usize = 11;
 
@@ -38,9 +39,11 @@ pub struct Summary {
     run: RunRecord,
     /// A copy of `run` for [`Summary::run`], made on demand.
     released: OnceLock<Run>,
-    warnings: Vec<String>,
+    pub(crate) warnings: Vec<String>,
     /// The parts of the answer's sentence.
     pub(crate) headline: Vec<String>,
+    /// The result in each case, load or scenario, if the headline cannot give it.
+    pub(crate) table: Sheet,
     pub(crate) cases: Vec<Case>,
     standings: Standings,
     pub(crate) hosts: Hosts,
@@ -69,16 +72,18 @@ pub fn record_of(summary: &Summary) -> &RunRecord {
     summary.record()
 }
 
-/// The contents of `answer.json`: the answer, and that of each case.
+/// The contents of `answer.json`: the answer with its table, and that of each case.
 pub fn answer_document(summary: &Summary) -> impl Serialize {
     #[derive(Serialize)]
     struct Document<'a> {
         #[serde(flatten)]
         answer: &'a Answer,
+        #[serde(skip_serializing_if = "Sheet::is_empty")]
+        table: &'a Sheet,
         #[serde(skip_serializing_if = "<[_]>::is_empty")]
         cases: &'a [Case],
     }
-    Document { answer: &summary.answer, cases: &summary.cases }
+    Document { answer: &summary.answer, table: &summary.table, cases: &summary.cases }
 }
 
 impl fmt::Display for Summary {
@@ -112,7 +117,8 @@ impl Summary {
         let missed = targets::count_missed(&run.trials, &run.info);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();
-        let Explained { mut answer, headline, warnings, cases, standings } = verdict::explain(&run);
+        let Explained { mut answer, headline, table, warnings, cases, standings } =
+            verdict::explain(&run);
         if run.info.interrupted {
             answer.next = Some(format!("To continue: `{}`.", resume(&shell_word(dir))));
         }
@@ -124,6 +130,7 @@ impl Summary {
             released: OnceLock::new(),
             warnings,
             headline,
+            table,
             cases,
             standings,
             hosts,
@@ -186,15 +193,21 @@ impl Summary {
         Some(self.answer.next.as_ref()?.replace(&any, &own))
     }
 
-    /// A line for each of the first choices that are ruled out.
-    fn first_ruled_out(&self) -> Option<String> {
-        let all = self.answer.ruled_out();
-        let lines = all.iter().take(RULED_OUT).map(|it| format!("Ruled out: {it}."));
-        let text = Vec::from_iter(lines).join("\n");
-        match all.len().saturating_sub(RULED_OUT) {
-            _ if all.is_empty() => None,
-            0 => Some(text),
-            more => Some(format!("{text} ({more} more with --verbose)")),
+    /// A line for each of the first choices that are ruled out. `rest` says where the others are.
+    pub(crate) fn first_ruled_out(&self, rest: &str) -> Vec<String> {
+        // With cases, the table has the winners, and a line for each loser would bury it.
+        let most = if self.cases.is_empty() { RULED_OUT } else { 1 };
+        first(self.answer.ruled_out().iter().map(|it| format!("Ruled out: {it}.")), most, rest)
+    }
+
+    /// The command that makes the run again, with the repeats that were added later.
+    pub(crate) fn command(&self) -> String {
+        let (command, added) = (&self.run.info.provenance.command, &self.run.design.added_repeats);
+        let takes_settings = shlex::Shlex::new(command).any(|it| it == "experiment");
+        match added.is_empty() {
+            true => command.clone(),
+            false if takes_settings => format!("{command} --set 'added_repeats={added:?}'"),
+            false => format!("quorate experiment {ANY_RUN}/spec.yaml"),
         }
     }
 
@@ -205,23 +218,27 @@ impl Summary {
         let more = [
             overview.legend().filter(|_| overview.missed_rows() > 0),
             self.advice(),
-            self.first_ruled_out(),
+            Some(self.first_ruled_out(VERBOSE).join("\n")).filter(|it| !it.is_empty()),
             expected.map(|it| format!("{it}.")),
         ];
         let mut text = format!("{}\n{}\n", self.heading(width), overview.text(width, false));
-        for sentence in self.headline.iter().chain(more.iter().flatten().take(2)) {
-            text += &wrap(sentence, 0, 0, width);
-        }
+        text.extend(self.headline.iter().map(|it| wrap(it, 0, 0, width)));
+        text += &self.table_text(width);
+        text.extend(more.iter().flatten().take(2).map(|it| wrap(it, 0, 0, width)));
         let skipped =
             self.run.info.skipped.iter().map(|(store, why)| format!("Skipped {store}: {why}"));
-        let mut warnings = Vec::from_iter(skipped.chain(self.warnings.iter().cloned()));
-        if let more @ 1.. = warnings.len().saturating_sub(WARNINGS) {
-            warnings[WARNINGS - 1] += &format!(" ({more} more with --verbose)");
-        }
-        text.extend(
-            warnings.iter().take(WARNINGS).map(|it| wrap(&format!("warning: {it}"), 0, 2, width)),
-        );
+        let warnings = first(skipped.chain(self.warnings.iter().cloned()), WARNINGS, VERBOSE);
+        text.extend(warnings.iter().map(|it| wrap(&format!("warning: {it}"), 0, 2, width)));
         text
+    }
+
+    /// The table of the answer between blank lines, if there is one.
+    fn table_text(&self, width: usize) -> String {
+        if self.table.is_empty() {
+            String::new()
+        } else {
+            format!("\n{}\n", self.table.text(width))
+        }
     }
 
     /// The main table alone, with all its rows.
@@ -241,29 +258,25 @@ impl Summary {
     }
 
     fn answer_with(&self, next: Option<&String>, width: usize) -> String {
-        let Answer { outcome, sure, expected, invalid, .. } = &self.answer;
-        let effects = self.answer.effects_sentence();
-        let (out, targets) = (self.answer.ruled_out(), self.overview().legend());
-        let asked = [
-            ("question", Some(&self.run.info.question)),
-            ("invalid", invalid.as_ref()),
-            ("expected", expected.as_ref().filter(|_| *outcome != verdict::Outcome::Passed)),
-        ];
-        let names = ["answer"].into_iter().chain(std::iter::repeat(""));
-        let answers = names.zip(self.headline.iter().map(Some));
-        let lines = [
-            ("targets", targets.as_ref()),
-            ("warnings", Some(sure).filter(|text| !text.is_empty())),
-        ];
-        let skipped = self.run.info.skipped.iter();
-        let skipped: Vec<String> = skipped.map(|(store, why)| format!("{store}: {why}")).collect();
-        let skipped = skipped.iter().map(|text| ("skipped", Some(text)));
-        let lines = lines.into_iter().chain(out.iter().map(|it| ("ruled out", Some(it))));
-        let lines = lines.chain([("effects", effects.as_ref()), ("next", next)]);
-        let line = |(name, text): (&str, Option<&String>)| {
-            Some(wrap(&format!("{name:<10} {}", text?), 0, NOTE_INDENT, width))
-        };
-        asked.into_iter().chain(answers).chain(lines).chain(skipped).filter_map(line).collect()
+        let Answer { outcome, expected, invalid, .. } = &self.answer;
+        let skipped = self.run.info.skipped.iter().map(|(store, why)| format!("{store}: {why}"));
+        let expected = expected.iter().filter(|_| *outcome != verdict::Outcome::Passed);
+        let (result, targets) = self.headline.split_at(1);
+        [
+            notes("question", [&self.run.info.question], width),
+            notes("invalid", invalid, width),
+            notes("expected", expected, width),
+            notes("answer", result, width),
+            notes("", targets, width),
+            self.table_text(width),
+            notes("targets", self.overview().legend(), width),
+            notes("warning", &self.warnings, width),
+            notes("ruled out", self.answer.ruled_out(), width),
+            notes("effects", self.answer.effects_sentence(), width),
+            notes("next", next, width),
+            notes("skipped", skipped, width),
+        ]
+        .concat()
     }
 
     /// As text for a terminal of `width` columns. Below about 120 the least important columns are
@@ -273,16 +286,15 @@ impl Summary {
         let names = Names::of(&self.run.trials);
         let mut text = self.heading(width);
         self.push_tables(&mut text, &groups, &names, width);
-        let mut notes = measure_tables::notes(&self.run.trials);
-        notes.extend(self.skew());
-        notes.extend(self.errors());
-        notes.extend(self.reading_help());
-        notes.extend(self.provenance());
+        let mut all = measure_tables::notes(&self.run.trials);
+        all.extend(self.skew());
+        all.extend(self.errors());
+        all.extend(self.reading_help());
+        all.extend(self.provenance());
         text.push('\n');
-        for (name, note) in &notes {
-            text.push_str(&wrap(&format!("{name:<10} {note}"), 0, NOTE_INDENT, width));
-        }
-        text
+        text.extend(all.iter().map(|(name, note)| notes(name, [note], width)));
+        // Wrapped, it could not be pasted.
+        text + &format!("{:<NOTE_INDENT$}{}\n", "command", visible(&self.command()))
     }
 
     /// A run may have no load, or nothing but latencies.
@@ -463,6 +475,7 @@ impl Summary {
         let lines = [
             line("setup", info.setup.clone()),
             line("settings", info.tuned_text()),
+            line("names", Aliases::of(&self.run.trials).meanings()),
             line(
                 "machine",
                 format!(
@@ -480,19 +493,33 @@ impl Summary {
             line(
                 "run",
                 format!(
-                    "{} · backend {}{} · durability {} · seed {} · {}",
+                    "{} · backend {}{} · durability {} · seed {}",
                     p.started_utc,
                     info.backend,
                     self.virtual_time(),
                     p.durability,
-                    p.seed,
-                    p.command
+                    p.seed
                 ),
             ),
             line("resumed", info.resumed_utc.join(", ")),
         ];
         lines.into_iter().filter(|(_, text)| !text.is_empty()).collect()
     }
+}
+
+/// A paragraph for each text, behind their name.
+fn notes(name: &str, texts: impl IntoIterator<Item = impl fmt::Display>, width: usize) -> String {
+    texts.into_iter().map(|it| wrap(&format!("{name:<10} {it}"), 0, NOTE_INDENT, width)).collect()
+}
+
+/// At most so many lines, the last of which counts the others and says where they are.
+fn first(lines: impl Iterator<Item = String>, most: usize, rest: &str) -> Vec<String> {
+    let mut all = Vec::from_iter(lines);
+    if let more @ 1.. = all.len().saturating_sub(most) {
+        all.truncate(most);
+        all[most - 1] += &format!(" ({more} more {rest})");
+    }
+    all
 }
 
 /// `read p99 < 10 ms`.

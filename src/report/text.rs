@@ -1,5 +1,6 @@
 //! Text for terminals: wrapped paragraphs, and tables that fit the width.
 
+use serde::Serialize;
 use std::fmt;
 use std::path::Path;
 use tabled::builder::Builder;
@@ -159,6 +160,39 @@ impl TextTable {
 impl fmt::Display for TextTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.render(usize::MAX))
+    }
+}
+
+/// A table of plain text.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub(crate) struct Sheet {
+    pub headings: Vec<String>,
+    pub rows: Vec<Vec<String>>,
+}
+
+impl Sheet {
+    /// Without the columns that are empty in every row.
+    pub fn of<const N: usize>(headings: [&str; N], rows: &[[String; N]]) -> Self {
+        let used = Vec::from_iter((0..N).filter(|at| rows.iter().any(|it| !it[*at].is_empty())));
+        let pick = |row: &[String; N]| used.iter().map(|at| row[*at].clone()).collect();
+        Sheet { headings: pick(&headings.map(String::from)), rows: rows.iter().map(pick).collect() }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.rows.is_empty()
+    }
+
+    /// For a terminal. The widest columns wrap until the table fits.
+    pub fn text(&self, width: usize) -> String {
+        let at = |most: usize| {
+            let cell = |it: &String| wrap(it, 0, 2, most).trim_end().to_string();
+            let columns = self.headings.iter().map(|it| Column::headed(cell(it), Align::Left));
+            let mut table = TextTable::new(columns.collect());
+            self.rows.iter().for_each(|row| table.row(row.iter().map(cell).collect()));
+            table.to_string()
+        };
+        let fits = |text: &String| text.lines().all(|it| it.chars().count() <= width);
+        (12..width).rev().step_by(4).map(at).find(fits).unwrap_or_else(|| at(12))
     }
 }
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -27,15 +28,21 @@ class Verdict:
         cases = {case["name"]: cls._of(case["answer"]) for case in answer.get("cases", ())}
         return cls(answer["outcome"], answer["sentence"], cases, answer)
 
+    def _rows(self) -> Iterator[str]:
+        """The table of the answer, if it has one."""
+        table = self.details.get("table", {})
+        for row in table.get("rows", ()):
+            cells = zip(table["headings"], row, strict=True)
+            yield "; ".join(f"{heading}: {cell}" for heading, cell in cells if cell)
+
     def __str__(self) -> str:
         get = self.details.get
-        parts = [get("invalid"), self.sentence, get("sure"), get("expected"), *get("unmet", ())]
+        parts = [get("invalid"), self.sentence, *self._rows(), get("sure"), get("expected")]
         lines: list[str] = []
-        for part in [*parts, get("next")]:
+        for part in [*parts, *get("unmet", ()), get("next")]:
             # The sentence of a test repeats what was expected.
             if part and not any(part in line for line in lines):
                 lines.append(part)
-        lines += [f"{name}: {case.sentence}" for name, case in self.cases.items()]
         return visible("\n".join(lines))
 
     def _repr_html_(self) -> str:

@@ -31,9 +31,10 @@ pub(super) fn command(trials: &[Planned]) -> String {
     let words = program::arguments().into_iter().map(|it| it.to_string_lossy().into_owned());
     let line = Vec::from_iter(words.map(|it| quoted(&redacted(it, &ignored)))).join(" ");
     let Some(input) = program::input() else { return line };
-    // JSON fits on one line.
+    // On one line, so that it survives being copied from a table.
     let json = serde_json::from_str::<serde_json::Value>(input).map(|it| it.to_string());
-    format!("printf %s {} | {line}", quoted(json.as_deref().unwrap_or(input)))
+    let lines = Vec::from_iter(json.as_deref().unwrap_or(input).lines().map(quoted));
+    format!("printf '%s\\n' {} | {line}", lines.join(" "))
 }
 
 /// Describes this program, this machine and the file system under `data`.

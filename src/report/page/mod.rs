@@ -12,7 +12,7 @@ use crate::summary::Summary;
 use crate::tables::export::MainTable;
 use crate::tables::ledger;
 use crate::tables::violations::{self, Example};
-use crate::text::visible;
+use crate::text::{Sheet, visible};
 use crate::tidy::cells::{self, Names};
 use crate::verdict::Answer;
 use crate::verdict::tradeoff::Tradeoff;
@@ -20,7 +20,7 @@ use minijinja::value::{Serde, Value};
 use minijinja::{AutoEscape, Environment};
 use serde::Serialize;
 use std::path::Path;
-use tables::{Fact, Sheet};
+use tables::Fact;
 
 const TEMPLATE: &str = include_str!("page.html");
 
@@ -29,7 +29,11 @@ struct Page<'a> {
     info: &'a RunInfo,
     answer: &'a Answer,
     headline: &'a [String],
-    effects: Option<String>,
+    /// The table of the answer.
+    cases: &'a Sheet,
+    ruled_out: Vec<String>,
+    warnings: &'a [String],
+    command: String,
     table: &'a MainTable,
     plots: &'a [Plot],
     /// How many of them stand above the main table.
@@ -69,15 +73,20 @@ fn render(
     let tradeoff = Tradeoff::asked(run);
     let (groups, names) = (cells::groups(&run.trials), Names::of(&run.trials));
     let ledger = ledger::bars(&groups, &names);
+    let mut comparisons = tradeoff.map_or_else(|| tables::comparisons(summary), |it| it.details());
+    comparisons.extend(answer.effects_sentence());
     let page = Page {
         info: &run.info,
         answer,
         headline: &summary.headline,
-        effects: answer.effects_sentence(),
+        cases: &summary.table,
+        ruled_out: summary.first_ruled_out("in the main table"),
+        warnings: &summary.warnings,
+        command: summary.command(),
         table,
         plots,
         leading: if run.info.searched { 2 } else { 1 },
-        comparisons: tradeoff.map_or_else(|| tables::comparisons(summary), |it| it.details()),
+        comparisons,
         promises: tables::promises(run),
         fairness: tables::fairness(run, &summary.hosts),
         hosts: tables::hosts(&summary.hosts),

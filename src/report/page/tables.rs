@@ -3,12 +3,13 @@
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number;
-use crate::record::{Mode, RunRecord, SIMULATION, TrialRecord};
+use crate::record::{Aliases, Mode, RunRecord, SIMULATION, TrialRecord};
 use crate::summary::Summary;
 use crate::tables::cell_tables::achieved;
 use crate::tables::hosts::Hosts;
 use crate::tables::stores::{self, Promises};
 use crate::tables::{fault_table, measure_tables};
+use crate::text::Sheet;
 use crate::tidy::cells::{self, Group, Names};
 use crate::verdict::{Answer, Case, Failure, Judged};
 use serde::Serialize;
@@ -17,7 +18,8 @@ use std::cmp::Ordering;
 /// For each choice, the conditions that it missed, or else its difference from the first choice.
 pub fn comparisons(summary: &Summary) -> Vec<String> {
     let of_case = |case: &Case| {
-        Vec::from_iter(lines(&case.answer).into_iter().map(|it| format!("{}: {it}", case.name)))
+        let all = [case.answer.sentence.clone()].into_iter().chain(lines(&case.answer));
+        Vec::from_iter(all.map(|it| format!("{}: {it}", case.name)))
     };
     match summary.cases.is_empty() {
         true => lines(&summary.answer),
@@ -68,6 +70,8 @@ pub fn fairness(run: &RunRecord, hosts: &Hosts) -> Vec<Fact> {
         let mind = "The names of the choices omit these settings";
         facts.push(fact("Per choice", run.info.tuned_text(), mind));
     }
+    let names = Some(Aliases::of(&run.trials).meanings()).filter(|it| !it.is_empty());
+    facts.extend(names.map(|it| fact("Names", it, "The CSV files have the original values")));
     if run.info.backend == SIMULATION {
         let mind = "Simulated nodes use no CPU time unless cluster.cpu_us_per_message is set";
         facts.push(fact("Environment", "A simulation in virtual time".into(), mind));
@@ -139,13 +143,6 @@ pub fn disturbed(run: &RunRecord) -> Vec<Fact> {
         fact(&format!("Trial {}", trial.id), trial.disturbances().join("; "), cell)
     };
     trials.map(line).collect()
-}
-
-/// A plain table.
-#[derive(Serialize)]
-pub struct Sheet {
-    headings: Vec<String>,
-    rows: Vec<Vec<String>>,
 }
 
 /// What the stores promise.

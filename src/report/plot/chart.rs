@@ -3,6 +3,7 @@
 use super::drawing::Colour;
 use super::panel::{Moment, Span};
 use super::{Kind, Whiskers};
+use crate::collect::grouped;
 use crate::metric::Estimate;
 use crate::tidy::{Header, digits, encode};
 use std::collections::BTreeMap;
@@ -123,6 +124,10 @@ pub(super) struct Chart {
     pub colours: BTreeMap<String, Colour>,
     /// The faults of each panel, and what followed them.
     pub events: BTreeMap<String, (Vec<Span>, Vec<Moment>)>,
+    /// Each axis of the matrix on which the marks differ, with its value by [`Mark::row`].
+    pub settings: Vec<(String, BTreeMap<usize, String>)>,
+    /// They stand below the legend.
+    pub remarks: Vec<String>,
     /// The sentences of the caption.
     pub notes: Vec<String>,
     pub warnings: Vec<String>,
@@ -148,7 +153,25 @@ impl Chart {
         }
     }
 
-    /// The plotted numbers.
+    /// Whether each metric has one value throughout, so that the figure shows nothing.
+    pub fn is_flat(&self) -> bool {
+        let drawn = self.marks.iter().filter(|it| it.y.is_some());
+        grouped(drawn, |it| it.metric).iter().all(|marks| {
+            let is_same = |it: &&Mark| {
+                let [own, first] = [*it, marks[0]].map(|it| {
+                    let x = it.x.filter(|_| self.kind == Kind::Tradeoff);
+                    [it.y, x].map(|it| it.map(|it| it.value))
+                });
+                own == first && it.predicted.is_none_or(|it| Some(it) == own[0])
+            };
+            // Among values of 0, a whisker is the finding.
+            let has_outlier =
+                |it: &&Mark| it.y.is_some_and(|y| y.value == 0.0 && y.extent()[2] > 0.0);
+            marks.iter().all(is_same) && !marks.iter().any(has_outlier)
+        })
+    }
+
+    /// The plotted numbers, and then the settings that differ between them.
     pub fn csv(&self) -> Vec<u8> {
         let number = |it: Option<f64>| it.map(digits).unwrap_or_default();
         let axis = |of: &Dimension, at: Option<Reading>| {
@@ -163,8 +186,11 @@ impl Chart {
             let notes = it.caveats().chain(flags.into_iter().flatten());
             let names = vec![it.panel.clone(), it.series.clone(), it.point.clone()];
             let notes = Vec::from_iter(notes).join(", ");
-            [names, x, y, vec![number(it.predicted), it.trials.to_string(), notes]].concat()
+            let settings = self.settings.iter().map(|of| of.1[&it.row].clone()).collect();
+            let rest = vec![number(it.predicted), it.trials.to_string(), notes];
+            [names, x, y, rest, settings].concat()
         });
-        encode([CSV_HEADER.split(',').map(String::from).collect()].into_iter().chain(rows))
+        let header = CSV_HEADER.split(',').chain(self.settings.iter().map(|it| it.0.as_str()));
+        encode([header.map(String::from).collect()].into_iter().chain(rows))
     }
 }

@@ -13,7 +13,7 @@ use crate::summary::Summary;
 use crate::tidy::cells::{self, Names};
 use crate::tidy::choices::same_choice;
 use crate::tidy::seconds::OFFERED;
-use crate::tidy::{Setting, Table};
+use crate::tidy::{Role, Setting, Table};
 use crate::verdict::Question;
 use crate::verdict::capacity::offered;
 use crate::words::sentence_case;
@@ -72,6 +72,10 @@ fn names(settings: &[&Setting]) -> Vec<String> {
 }
 
 impl Defaults<'_> {
+    fn name(&self, label: &str) -> String {
+        self.run.trials[0].aliases.name(label)
+    }
+
     fn has(&self, metric: &Metric) -> bool {
         self.run.trials.iter().any(|it| metric.value(it).is_some())
     }
@@ -111,6 +115,14 @@ impl Defaults<'_> {
                 x: Some(pair[0].name().into()),
                 ..named("tradeoff", [pair[1].name()])
             });
+        }
+        // A panel of equal values says no more than the table.
+        let varies = |metric: &Metric| {
+            let each = overview.rows.iter().map(|row| metric.estimate(&row.trials));
+            distinct(each.map(|it| it.map(|it| it.range))).len() > 1
+        };
+        if metrics.iter().any(varies) {
+            metrics.retain(varies);
         }
         all.push(self.over_matrix(named("metrics", metrics.iter().map(Metric::name))));
         all
@@ -154,7 +166,8 @@ impl Defaults<'_> {
     /// Lines over the longest numeric sweep, or else a row for each choice.
     fn over_matrix(&self, plain: Description) -> Description {
         let is_given = |it: &&Setting| !is_searched(self.run, it);
-        let Some(x) = sweeps(&self.table.settings, &self.rows).into_iter().find(is_given) else {
+        let mut swept = sweeps(&self.table.settings, &self.rows).into_iter().filter(is_given);
+        let Some(x) = swept.find(|it| self.changes_alone(it)) else {
             let loads = self.loads_but(&[]);
             let by = if Setting::count(&loads, &self.rows) <= 6 { names(&loads) } else { vec![] };
             return Description { by, ..plain };
@@ -165,6 +178,18 @@ impl Defaults<'_> {
         let fits = Setting::count(&loads, &self.rows) * plain.y.len() <= 2 * MOST;
         let panels = if is_crowded && fits { names(&loads) } else { vec![] };
         Description { x: Some(x.name.clone()), panels, ..plain }
+    }
+
+    /// Whether it changes somewhere while the rest of its axis' value stays the same. Otherwise, a
+    /// line over it would claim the effect of the others.
+    fn changes_alone(&self, x: &Setting) -> bool {
+        let pieces = self.table.settings.0.iter().filter(|it| {
+            let is_part = it.is_shared() || it.name == x.name || x.is_shared() && it.is_numeric;
+            it.axis == x.axis && it.role == Role::Piece && !is_part
+        });
+        let others = Vec::from_iter(pieces);
+        let lines = grouped(self.rows.iter().copied(), |row| Setting::key(&others, *row));
+        x.role == Role::Axis || lines.iter().any(|rows| Setting::count(&[x], rows) > 1)
     }
 
     /// The trials of each workload, with its name and its acknowledged kinds of operation.
@@ -195,7 +220,7 @@ impl Defaults<'_> {
                 all.extend(is_swept.then(|| Description {
                     x: Some(x.into()),
                     filters: vec![format!("workload={workload}")],
-                    title: Some(format!("Latency {words}, {workload}")),
+                    title: Some(format!("Latency {words}, {}", self.name(workload))),
                     ..named(&format!("latency-by-{name}-{workload}"), y)
                 }));
             }
@@ -239,7 +264,30 @@ impl Defaults<'_> {
         let names = distinct(telling.map(|it| it.name.as_str()).chain(added))
             .into_iter()
             .filter(|_| self.has_several_cells());
-        names.map(|name| self.over_matrix(named(&format!("measure-{name}"), [name]))).collect()
+        let figure = |name: &str| {
+            let mut plain = named(&format!("measure-{name}"), [name]);
+            if let Some(metric) = Metric::find(name) {
+                plain.filters = self.having(&metric);
+                plain.title = plain.filters.first().map(|_| sentence_case(&metric.title()));
+            }
+            self.over_matrix(plain)
+        };
+        names.map(figure).collect()
+    }
+
+    /// Filters that leave out the values of a setting with which a metric does not exist, such as
+    /// the strategies other than the one that reports it.
+    fn having(&self, metric: &Metric) -> Vec<String> {
+        let has = |row: &usize| metric.is_recorded(self.table.records[*row].trial);
+        let rows = Vec::from_iter(self.rows.iter().copied().filter(has));
+        let axes = self.table.settings.axes().filter(|it| !is_searched(self.run, it));
+        let of_axis = |axis: &Setting| {
+            let is_partial = Setting::count(&[axis], &rows) < Setting::count(&[axis], &self.rows);
+            let filter = |row: &usize| Some(format!("{}={}", axis.name, axis.at(*row)?.text));
+            let each: Option<Vec<String>> = rows.iter().map(filter).collect();
+            each.filter(|_| is_partial)
+        };
+        distinct(axes.filter_map(of_axis).flatten())
     }
 
     fn tails(&self) -> Vec<Description> {
@@ -251,7 +299,10 @@ impl Defaults<'_> {
                     kind: Some(Kind::Tail),
                     panels: names(&self.loads_but(&["workload"])),
                     filters: vec![format!("workload={workload}")],
-                    title: Some(format!("{capital} latency by percentile, {workload}")),
+                    title: Some(format!(
+                        "{capital} latency by percentile, {}",
+                        self.name(workload)
+                    )),
                     ..named(&format!("latency-percentiles-{workload}-{kind}"), [kind])
                 }
             }));
@@ -303,6 +354,7 @@ impl Defaults<'_> {
     /// choice: the median trial at the highest load.
     fn trial_timelines(&self) -> Vec<Wanted> {
         let (names, mut all) = (Names::of(&self.run.trials), Vec::new());
+        let plain = Names::of(&self.run.trials).without_aliases();
         let trials = self.run.trials.iter().filter(|it| self.changes_over_time(it));
         for mut trials in grouped(trials, |it| (it.cell.workload.clone(), names.line(&it.cell))) {
             let median = median_trial(&trials);
@@ -313,7 +365,7 @@ impl Defaults<'_> {
         all.sort_by_key(|(part, _)| *part);
         let wanted = all.into_iter().take(2 * MOST).map(|(part, trial)| {
             let (line, workload) = (names.line(&trial.cell), &trial.cell.workload);
-            let short = line.to_lowercase().replace('=', "").replace(' ', "-");
+            let short = plain.line(&trial.cell).to_lowercase().replace('=', "").replace(' ', "-");
             let suffix = if part == 0 { String::new() } else { format!("-part-{}", part + 1) };
             let (kinds, mut y) = (served_kinds(&[trial]), vec!["rate".to_string()]);
             y.extend((!trial.offered_per_s.is_empty()).then(|| OFFERED.into()));
@@ -327,7 +379,7 @@ impl Defaults<'_> {
                 kind: Some(Kind::Timeline),
                 by: vec![METRIC.into()],
                 filters: vec![format!("trial={id}")],
-                title: Some(format!("Trial {id}: {line}, {workload}, {load}")),
+                title: Some(format!("Trial {id}: {line}, {}, {load}", self.name(workload))),
                 ..named(&format!("timeline-{workload}-{short}{suffix}"), y)
             };
             Wanted { description, on_page: part == 0 }

@@ -30,6 +30,8 @@ pub(crate) struct Plot {
     svg: String,
     caption: String,
     on_page: bool,
+    /// See [`Chart::is_flat`]. The page only links to it.
+    is_flat: bool,
     /// It needs the whole width of the page, or its text would be too small.
     is_wide: bool,
     missing_glyphs: Vec<char>,
@@ -142,5 +144,14 @@ pub(super) fn write(
     files::write_whole(&at("txt"), text.as_bytes())?;
     let missing_glyphs = output::missing_glyphs(&drawing);
     let is_wide = drawing.width > WIDE_CM * super::figure::PIXELS_PER_CM;
-    Ok(Plot { name, title, svg, caption, on_page: true, is_wide, missing_glyphs })
+    Ok(Plot {
+        name,
+        title,
+        svg,
+        caption,
+        on_page: true,
+        is_flat: chart.is_flat(),
+        is_wide,
+        missing_glyphs,
+    })
 }

@@ -4,12 +4,12 @@ use super::chart::{Chart, Dimension, Mark, Reading, Spacing};
 use super::filter::Filter;
 use super::names::Names;
 use super::query::{Columns, Query, X};
-use super::{Description, Kind, PlotError, Whiskers, annotations, caption};
+use super::{Description, Kind, PlotError, Whiskers, annotations, caption, differences};
 use crate::collect::{distinct, grouped};
 use crate::error::ReportError;
 use crate::metric::Estimate;
 use crate::number;
-use crate::record::TrialRecord;
+use crate::record::{Aliases, TrialRecord};
 use crate::tidy::{
     Column, Grain, Header, Level, Row, Setting, Table, amount, last_percentile, operations,
 };
@@ -52,7 +52,10 @@ pub(super) fn chart(table: &Table<'_>, description: &Description) -> Result<Char
         notes
             .extend((lacking > 0).then(|| format!("{lacking} of {all} cells have no {}.", x.name)));
     }
-    let (names, whiskers) = (Names::new(&description.rename), description.whiskers);
+    // Several runs may give one name to different values.
+    let trials = if let [only] = &table.sources[..] { &only.run.trials[..] } else { &[] };
+    let names = Names::new(&description.rename).with(Aliases::of(trials));
+    let whiskers = description.whiskers;
     let marker = Marker { table, query, names, whiskers: whiskers.unwrap_or_default(), cells };
     let mut chart = Chart { notes, ..marker.frame() };
     let marks: Result<Vec<_>, ReportError> =
@@ -66,6 +69,7 @@ pub(super) fn chart(table: &Table<'_>, description: &Description) -> Result<Char
     }
     marker.check_values(&chart)?;
     marker.check_names()?;
+    differences::name(&marker, &mut chart);
     caption::write(&marker, &description.filters, &mut chart);
     chart.warnings.extend(marker.names.unused());
     Ok(chart)

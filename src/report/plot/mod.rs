@@ -27,6 +27,7 @@ mod caption;
 mod chart;
 mod defaults;
 mod description;
+mod differences;
 mod drawing;
 mod error;
 mod figure;

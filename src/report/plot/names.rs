@@ -1,18 +1,25 @@
 //! The names of series, panels and rows, with the user's replacements.
 
+use crate::record::Aliases;
 use crate::tidy::{Header, Setting};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 pub(super) struct Names<'a> {
     rename: &'a BTreeMap<String, String>,
+    /// They hold where `rename` says nothing.
+    aliases: Aliases,
     /// Every name that could have been replaced.
     seen: Mutex<BTreeSet<String>>,
 }
 
 impl<'a> Names<'a> {
     pub fn new(rename: &'a BTreeMap<String, String>) -> Self {
-        Self { rename, seen: Mutex::default() }
+        Self { rename, aliases: Aliases::default(), seen: Mutex::default() }
+    }
+
+    pub fn with(self, aliases: Aliases) -> Self {
+        Self { aliases, ..self }
     }
 
     fn replacement(&self, name: &str) -> Option<String> {
@@ -21,7 +28,8 @@ impl<'a> Names<'a> {
     }
 
     pub fn text(&self, name: &str) -> String {
-        self.replacement(name).unwrap_or_else(|| name.to_string())
+        let usual = self.aliases.name(name);
+        self.replacement(name).or_else(|| self.replacement(&usual)).unwrap_or(usual)
     }
 
     /// The values that a trial has in these columns.

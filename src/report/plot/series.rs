@@ -275,6 +275,7 @@ impl<'a> Painter<'a> {
         if !chart.is_dense() {
             entries.extend(self.keys());
         }
+        entries.extend(chart.remarks.iter().map(|it| (it.clone(), Sample::None)));
         entries
     }
 

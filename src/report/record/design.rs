@@ -15,6 +15,8 @@ pub struct Design {
     pub search: Search,
     /// The repeats that were added after each look at the result.
     pub added_repeats: Vec<u32>,
+    /// As the file has them. Their `rename` holds for the whole report.
+    pub(crate) figures: serde_json::Value,
 }
 
 impl Design {

@@ -3,6 +3,7 @@
 //! Nothing here touches a file or knows what a metric means.
 
 mod aftermath;
+mod aliases;
 mod design;
 mod fault;
 mod judged;
@@ -22,6 +23,7 @@ pub(crate) mod wanted;
 mod window;
 
 pub use aftermath::CALM_S;
+pub(crate) use aliases::Aliases;
 pub use design::{Axes, Design, Search};
 pub use fault::*;
 pub use judged::*;

@@ -111,6 +111,8 @@ pub struct TrialRecord {
     pub start_ms: Option<u64>,
     /// The operations by the second in which they were due, if the trial was read from its files.
     pub(crate) read_seconds: Arc<[SecondHistograms]>,
+    /// Those of its run, if it is part of a report.
+    pub(crate) aliases: super::Aliases,
 }
 
 impl TrialRecord {
@@ -124,6 +126,7 @@ impl TrialRecord {
             attempts_per_s,
             start_ms,
             read_seconds,
+            aliases: super::Aliases::default(),
         }
     }
 

@@ -39,18 +39,16 @@ const FASTEST: &str = "{lowest: read.p50, where: []}";
 #[test]
 fn a_lead_that_differs_between_loads_is_given_for_each() {
     let found = summary(run(FASTEST, [[0.2, 0.4], [0.2, 2.0]]));
-    let lines = [
-        "R=1 W=1 has the lowest read p50. Its lead over R=2 W=2 varies.",
-        "Far: 0.20 ms against 2.00 ms, 90 % lower (95 % CI 89.8 to 90.2 % lower).",
-        "Near: 0.20 ms against 0.40 ms, 50 % lower (95 % CI 49 to 51 % lower).",
+    let said = "R=1 W=1 has the lowest read p50: 0.20 ms, with a lead over R=2 W=2 that varies.";
+    assert_eq!(found.answer.sentence, said);
+    assert_eq!(found.table.headings, ["load", "R=1 W=1", "R=2 W=2", "difference"]);
+    let rows = [
+        ["far", "0.20 ms", "2.00 ms", "90 % lower (95 % CI 89.8 to 90.2 % lower)"],
+        ["near", "0.20 ms", "0.40 ms", "50 % lower (95 % CI 49 to 51 % lower)"],
     ];
-    assert_eq!(found.headline, lines);
-    assert_eq!(found.answer.sentence, lines.join(" "));
-    let equal = &summary(run(FASTEST, [[1.0, 1.0], [0.2, 2.0]])).headline[2];
-    assert!(
-        equal.contains("1.00 ms, no significant difference (95 % CI 2.3 % lower to"),
-        "{equal}"
-    );
+    assert_eq!(found.table.rows, rows);
+    let equal = &summary(run(FASTEST, [[1.0, 1.0], [0.2, 2.0]])).table.rows[1][3];
+    assert!(equal.starts_with("not significant (95 % CI 2.3 % lower to"), "{equal}");
     let said = summary(run(FASTEST, [[0.2, 0.4], [1.0, 2.0]])).answer.sentence;
     assert!(said.contains("0.20 to 1.00 ms by load, 50 % below R=2 W=2 on average"), "{said}");
 }
@@ -62,8 +60,8 @@ fn the_headline_says_whether_the_targets_were_met() {
         run.info.targets =
             vec![crate::record::Target { below_ms, ..sample::info().targets.remove(1) }];
         let found = summary(run);
-        assert!(found.answer.sentence.ends_with(&found.headline[3]));
-        found.headline[3].clone()
+        assert!(found.answer.sentence.ends_with(&found.headline[1]));
+        found.headline[1].clone()
     };
     assert_eq!(of(10.0), "Every choice met the targets: read p99 up to 2.00 ms (target 10 ms).");
     let missed = "R=2 W=2 missed a target: read p99 2.00 ms, wanted below 1.00 ms (far, 5 of 5 \
@@ -82,7 +80,24 @@ fn a_test_that_passes_beside_failed_requests_says_why() {
         outcomes.failed = outcomes.acknowledged / 3;
     }
     assert!(said(&run).ends_with("`expect` sets no limit on `failed`."), "{}", said(&run));
-    assert!(summary(run).answer.sure.contains("% failed reads in a trial"));
+    let answer = summary(run).answer;
+    assert!(answer.sure.contains("% failed reads in a trial"));
+    assert!(answer.choices.iter().all(|it| it.failures.is_empty()), "{answer:?}");
+}
+
+#[test]
+fn a_test_with_several_failures_says_who_passed_and_lists_them() {
+    let of = |expect: &str| {
+        let mut run = run(FASTEST, [[0.2, 0.4], [0.2, 2.0]]);
+        (run.info.answer, run.info.expect) = (None, serde_yaml::from_str(expect).unwrap());
+        summary(run)
+    };
+    let one = of("read.p50 < 1ms");
+    assert!(one.headline[0].starts_with("Failed: R=2 W=2: read p50 2") && one.table.is_empty());
+    let two = of("[read.p50 < 1ms, read.p75 < 1ms]");
+    assert_eq!(two.headline, ["Failed: R=2 W=2 did not meet what `expect` asks. R=1 W=1 met it."]);
+    assert!(two.table.rows[1][1].starts_with("read p75 2.00 ms, wanted below 1.00 ms"), "{two}");
+    assert_eq!(of("read.p50 < 0.1ms").headline, ["Failed: no choice met what `expect` asks."]);
 }
 
 #[test]
@@ -93,13 +108,63 @@ fn each_case_can_have_its_own_answer() {
     run.design.for_each = Axes::One("faults".into());
     let found = summary(run.clone());
     assert_eq!(found.answer.outcome, Outcome::Best);
-    assert!(found.headline[0].starts_with("far: R=2 W=2 has the lowest read p50: 1.00 ms, 50 %"));
-    assert!(found.headline[1].starts_with("near: R=1 W=1 has the lowest read p50: 0.20 ms"));
+    assert_eq!(found.headline, ["Which choice has the lowest read p50 depends on the case."]);
+    assert_eq!(found.table.rows[0][..3], ["far", "R=2 W=2", "1.00 ms"]);
+    assert_eq!(found.table.rows[1][..3], ["near", "R=1 W=1", "0.20 ms"]);
+    assert!(found.table.rows[0][3].starts_with("50 % below R=1 W=1 (95 % CI"));
     assert_eq!(column(&found, "load"), ["far", "far", "near", "near"]);
     assert_eq!(column(&found, "note"), ["", "best", "best", ""]);
 
     run.design.for_each = Axes::All(vec!["quorum".into(), "faults".into()]);
-    assert_eq!(summary(run).headline[0], "R=1 W=1, far: read p50 2.00 ms.");
+    let sole = summary(run);
+    let said =
+        "Across 4 cases, read p50 ranges from R=1 W=1, near (0.20 ms) to R=1 W=1, far (2.00 ms).";
+    assert_eq!(sole.headline, [said]);
+    assert_eq!(sole.table.rows[0], ["R=1 W=1, far", "2.00 ms"]);
+}
+
+#[test]
+fn the_answer_for_all_cases_claims_no_more_than_they_show() {
+    let of = |answer: &str, tolerance: f64, near: [f64; 2]| {
+        let mut run = run(answer, [near, [1.0, 2.0]]);
+        (run.design.for_each, run.design.tolerance) = (Axes::One("faults".into()), tolerance);
+        summary(run).answer.sentence
+    };
+    assert_eq!(of(FASTEST, 0.0, [1.0, 2.0]), "R=1 W=1 has the lowest read p50 in both cases.");
+    let tied = "R=1 W=1 has or ties for the lowest read p50 in both cases.";
+    assert_eq!(of(FASTEST, 0.05, [1.002, 1.0]), tied);
+    let one = "R=1 W=1 has the lowest read p50 in 1 of 2 cases. In 1 of 2 cases,";
+    assert_eq!(of(FASTEST, 0.0, [1.002, 1.0]), format!("{one} there is no verdict."));
+    let limited = "{lowest: read.p50, where: read.p50 < 5ms}";
+    assert_eq!(of(limited, 0.0, [8.0, 9.0]), format!("{one} no choice meets the conditions."));
+}
+
+#[test]
+fn the_names_of_a_figure_hold_everywhere_unless_they_are_taken() {
+    let of = |rename: serde_json::Value| {
+        let mut run = run(FASTEST, [[0.2, 0.4], [0.2, 2.0]]);
+        run.design.figures = serde_json::json!([{}, { "rename": rename }]);
+        summary(run)
+    };
+    let named = of(serde_json::json!({ "1,1": "Weak", "far": "WAN" }));
+    assert!(named.answer.sentence.starts_with("Weak has the lowest"), "{named}");
+    assert_eq!([&named.table.headings[1], &named.table.rows[0][0]], ["Weak", "WAN"]);
+    assert_eq!(column(&named, "choice")[..2], ["Weak", "R=2 W=2"]);
+    assert!(named.text(200).contains("Weak = R=1 W=1; WAN = far"));
+    let clash = of(serde_json::json!({ "R=1 W=1": "R=2 W=2", "far": "x", "near": "x" }));
+    assert_eq!(column(&clash, "choice")[..2], ["R=1 W=1", "R=2 W=2"]);
+    assert_eq!(column(&clash, "load"), ["x", "x", "near", "near"]);
+}
+
+#[test]
+fn the_command_has_the_repeats_that_were_added() {
+    let of = |command: &str| {
+        let mut run = run(FASTEST, [[0.2, 0.4], [0.2, 2.0]]);
+        (run.info.provenance.command, run.design.added_repeats) = (command.into(), vec![2, 3]);
+        summary(run).command()
+    };
+    assert_eq!(of("quorate experiment a"), "quorate experiment a --set 'added_repeats=[2, 3]'");
+    assert_eq!(of("quorate replay a"), "quorate experiment RUN/spec.yaml");
 }
 
 #[test]

@@ -2,8 +2,9 @@
 
 use super::{Place, Role, Setting, Settings};
 use crate::collect::grouped;
-use crate::record::{Cell, TrialRecord};
+use crate::record::{Aliases, Cell, RunRecord, TrialRecord};
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 /// A planned or a finished trial: its cell, and its number of records.
 pub type Trial<'a> = (&'a Cell, u64);
@@ -15,6 +16,30 @@ pub(crate) fn of_records(trials: &[TrialRecord]) -> Vec<Trial<'_>> {
 pub(crate) fn settings(trials: &[Trial<'_>]) -> Settings {
     let places = trials.iter().map(|&(cell, records)| Place { run: 0, id: "", cell, records });
     Settings::of(&[(String::new(), &Value::Null)], &Vec::from_iter(places))
+}
+
+/// What the figures of a run call the values of its settings. The first name of a value counts,
+/// unless another value has it.
+pub(crate) fn aliases(run: &RunRecord) -> Aliases {
+    let figures = run.design.figures.as_array().into_iter().flatten();
+    let renames = figures.filter_map(|it| it["rename"].as_object()).flatten();
+    let (settings, mut all) = (settings(&of_records(&run.trials)), BTreeMap::new());
+    let named = settings.0.iter().filter(|it| it.role != Role::Repeat && it.axis != "load");
+    let levels = Vec::from_iter(named.flat_map(|it| it.levels.iter().flatten()));
+    for (old, new) in renames.filter_map(|(old, new)| Some((old, new.as_str()?))) {
+        // A bare number could be the value of any setting.
+        let own = levels.iter().find(|it| match it.number {
+            Some(_) => it.label == *old,
+            None => it.is_called(old),
+        });
+        let is_free = !new.is_empty()
+            && levels.iter().all(|it| it.label != new)
+            && all.values().all(|it: &String| it != new);
+        if let Some(level) = own.filter(|_| is_free) {
+            all.entry(level.label.clone()).or_insert_with(|| new.to_string());
+        }
+    }
+    Aliases(all.into())
 }
 
 impl Settings {
@@ -38,8 +63,11 @@ impl Settings {
 impl Setting {
     /// The value in one of `rows`. If some value needs the setting's name, all get it, so that
     /// `read_repair none` stands beside `read_repair blocking`.
-    fn case_name(&self, row: usize, rows: usize) -> String {
+    fn case_name(&self, row: usize, rows: usize, aliases: &Aliases) -> String {
         let Some(own) = self.at(row) else { return "default".into() };
+        if let Some(name) = aliases.get(&own.label) {
+            return name.clone();
+        }
         let levels = (0..rows).filter_map(|it| self.at(it));
         let mut names = levels.filter_map(|it| it.label.strip_suffix(&it.text));
         match names.find(|it| !it.is_empty()) {
@@ -59,6 +87,15 @@ pub fn split(
     trials: &[Trial<'_>],
     seeks_capacity: bool,
 ) -> Result<Vec<(String, Vec<usize>)>, String> {
+    split_with(names, trials, seeks_capacity, &Aliases::default())
+}
+
+pub(crate) fn split_with(
+    names: &[String],
+    trials: &[Trial<'_>],
+    seeks_capacity: bool,
+    aliases: &Aliases,
+) -> Result<Vec<(String, Vec<usize>)>, String> {
     let settings = settings(trials);
     let axes = names.iter().map(|it| settings.axis(it)).collect::<Result<Vec<_>, _>>()?;
     if seeks_capacity && axes.iter().any(|it| it.axis == "load" && it.name != "mode") {
@@ -67,7 +104,7 @@ pub fn split(
     let mut cases = grouped(0..trials.len(), |row| Setting::key(&axes, *row));
     cases.sort_by_cached_key(|rows| Setting::key(&axes, rows[0]));
     let name = |row: usize| {
-        Vec::from_iter(axes.iter().map(|it| it.case_name(row, trials.len()))).join(", ")
+        Vec::from_iter(axes.iter().map(|it| it.case_name(row, trials.len(), aliases))).join(", ")
     };
     Ok(cases.into_iter().map(|rows| (name(rows[0]), rows)).collect())
 }

@@ -3,7 +3,7 @@
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number;
-use crate::record::{BACKEND_LABEL, Cell, Mode, OperationResult, TrialRecord, deciding};
+use crate::record::{Aliases, BACKEND_LABEL, Cell, Mode, OperationResult, TrialRecord, deciding};
 use std::collections::BTreeMap;
 
 /// The repeats of one cell that count, in the order of execution.
@@ -136,6 +136,7 @@ pub(crate) struct Names {
     several_workloads: bool,
     /// Labels that take more than one value.
     varying: Vec<String>,
+    aliases: Aliases,
 }
 
 impl Names {
@@ -154,7 +155,13 @@ impl Names {
             several_n: trials.windows(2).any(|pair| pair[0].cell.n != pair[1].cell.n),
             several_workloads: trials.iter().any(|it| it.cell.workload != trials[0].cell.workload),
             varying: varying.map(|(key, _)| key.to_string()).collect(),
+            aliases: Aliases::of(trials),
         }
+    }
+
+    /// For the names of files, which a figure's `rename` does not change.
+    pub fn without_aliases(self) -> Self {
+        Self { aliases: Aliases::default(), ..self }
     }
 
     /// `R=1 W=3`, with N and with labels where they vary.
@@ -166,14 +173,18 @@ impl Names {
             // With one known copy, R and W say nothing.
             Some(_) if cell.n == 1 && !labels.is_empty() => labels,
             Some(level) if cell.n == 1 => level.clone(),
-            _ => format!("{n}R={} W={}{gap}{labels}", cell.r, cell.w),
+            _ => n + &self.aliases.name(&format!("R={} W={}", cell.r, cell.w)) + gap + &labels,
         }
     }
 
     /// The offered load, with the workload where that varies.
     pub fn load(&self, cell: &Cell) -> String {
         let load = load_name(cell.mode);
-        if self.several_workloads { format!("{} {load}", cell.workload) } else { load }
+        if self.several_workloads {
+            format!("{} {load}", self.aliases.name(&cell.workload))
+        } else {
+            load
+        }
     }
 
     /// `1,3` or `N=3 1,3` for the table's narrow column.
@@ -194,7 +205,7 @@ impl Names {
 
     fn join<'a>(&self, cell: &Cell, keys: impl Iterator<Item = &'a String>) -> String {
         let values = keys.filter_map(|key| Some(labelled(key, cell.labels.get(key)?)));
-        values.collect::<Vec<_>>().join(", ")
+        values.map(|it| self.aliases.name(&it)).collect::<Vec<_>>().join(", ")
     }
 }
 

@@ -5,7 +5,8 @@ use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number;
 use crate::record::{
-    BACKEND_LABEL, Cell, LEVEL_LABEL, Mode, TARGET_LABEL, TWIN_LABEL, TrialRecord, deciding,
+    Aliases, BACKEND_LABEL, Cell, LEVEL_LABEL, Mode, TARGET_LABEL, TWIN_LABEL, TrialRecord,
+    deciding,
 };
 use quorate_checks::statistics::{compare, slope};
 use std::cell::OnceCell;
@@ -73,6 +74,7 @@ pub struct Grid<'a> {
     /// How much the processor time per operation follows what a round trip costs on this machine,
     /// and the usual logarithm of that.
     steadying: OnceCell<Option<(f64, f64)>>,
+    aliases: Aliases,
 }
 
 impl<'a> Load<'a> {
@@ -156,6 +158,7 @@ impl<'a> Grid<'a> {
     }
 
     fn new(trials: &'a [TrialRecord], any_rate: Option<bool>) -> Grid<'a> {
+        let aliases = Aliases::of(trials);
         let is_twin = |trial: &TrialRecord| trial.cell.labels.contains_key(TWIN_LABEL);
         let (twins, trials): (Vec<&TrialRecord>, Vec<&TrialRecord>) =
             trials.iter().partition(|it| is_twin(it));
@@ -180,7 +183,8 @@ impl<'a> Grid<'a> {
             at: loads.iter().map(|at| of(it, at)).collect(),
             contends: true,
         };
-        let choices = decisions.iter().map(|it| choice(name(it, &decisions), it)).collect();
+        let choices =
+            decisions.iter().map(|it| choice(name(it, &decisions, &aliases), it)).collect();
         let twin_at = |at: &Load<'_>| {
             twins.iter().filter(|it| load(&it.cell) == *at).copied().collect::<Vec<_>>()
         };
@@ -189,7 +193,7 @@ impl<'a> Grid<'a> {
             at: loads.iter().map(twin_at).collect(),
             contends: false,
         });
-        Grid { loads, choices, twin, steadying: OnceCell::new() }
+        Grid { loads, choices, twin, steadying: OnceCell::new(), aliases }
     }
 
     fn steadying(&self, metric: &Metric) -> Option<(f64, f64)> {
@@ -233,7 +237,7 @@ impl<'a> Grid<'a> {
             Some("none") => "no faults",
             name => name.unwrap_or_default(),
         };
-        format!("{faults}, {}", self.name_with(&load, names_rate))
+        format!("{}, {}", self.aliases.name(faults), self.name_with(&load, names_rate))
             .trim_matches([',', ' '])
             .to_string()
     }
@@ -270,7 +274,7 @@ impl<'a> Grid<'a> {
         let differs = |same: &dyn Fn(&Load<'_>) -> bool| !self.loads.iter().all(same);
         let mut parts = Vec::new();
         if differs(&|other| other.workload == load.workload) {
-            parts.push(load.workload.to_string());
+            parts.push(self.aliases.name(load.workload));
         }
         if names_rate && differs(&|other| other.mode == load.mode) {
             parts.push(match load.mode {
@@ -282,7 +286,7 @@ impl<'a> Grid<'a> {
         parts = Vec::from_iter((!parts.is_empty()).then(|| parts.join(" ")));
         for (label, value) in &load.world {
             if differs(&|other| other.world.get(label) == Some(value)) {
-                parts.push(labelled(label, value));
+                parts.push(self.aliases.name(&labelled(label, value)));
             }
         }
         parts.join(", ")
@@ -316,19 +320,28 @@ fn steadying(table: &Grid<'_>) -> Option<(f64, f64)> {
 }
 
 /// Only what tells the choices apart: `R=2 W=2`, `lww`, `N=5 R=3 W=3 leveled + sync never`.
-fn name(choice: &Decision<'_>, all: &[Decision<'_>]) -> String {
+fn name(choice: &Decision<'_>, all: &[Decision<'_>], aliases: &Aliases) -> String {
     let mut parts = Vec::new();
     let (n, r, w) = choice.quorum;
     // The name of a store is enough, unless it runs with several quorums.
     let store = choice.labels.get(TARGET_LABEL);
     let alike = || all.iter().filter(|other| other.labels.get(TARGET_LABEL) == store);
     if alike().any(|other| other.quorum.0 != n) {
-        parts.push(format!("N={n}"));
+        parts.push(aliases.name(&format!("N={n}")));
     }
+    // So is a name that the experiment has given.
+    let is_named = |(label, value): (&&str, &&str)| {
+        let mut same = all.iter().filter(|other| other.labels.get(label) == Some(value));
+        aliases.get(&labelled(label, value)).is_some()
+            && all.iter().any(|other| other.labels.get(label) != Some(value))
+            && same.all(|other| other.quorum == choice.quorum)
+    };
     if let Some(level) = choice.labels.get(LEVEL_LABEL) {
-        parts.push(level.to_string());
-    } else if all.len() == 1 || alike().any(|other| other.quorum != choice.quorum) {
-        parts.push(format!("R={r} W={w}"));
+        parts.push(aliases.name(level));
+    } else if (all.len() == 1 || alike().any(|other| other.quorum != choice.quorum))
+        && !choice.labels.iter().any(is_named)
+    {
+        parts.push(aliases.name(&format!("R={r} W={w}")));
     }
     let names: BTreeSet<&str> = all.iter().flat_map(|it| it.labels.keys().copied()).collect();
     let telling = names.into_iter().filter(|it| *it != LEVEL_LABEL).filter_map(|label| {
@@ -342,7 +355,9 @@ fn name(choice: &Decision<'_>, all: &[Decision<'_>]) -> String {
                 .iter()
                 .any(|(name, count)| label.ends_with(name) && it.parse() == Ok(*count))
         };
-        Some(labelled(label, value.filter(|it| differs && !is_said(it))?))
+        let own = value.map(|it| labelled(label, it))?;
+        let is_new = aliases.get(&own).is_some() || !is_said(value?);
+        (differs && is_new).then(|| aliases.name(&own))
     });
     parts.extend(Some(telling.collect::<Vec<_>>().join(" + ")).filter(|it| !it.is_empty()));
     parts.join(" ")

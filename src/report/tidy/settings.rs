@@ -82,6 +82,7 @@ const UNITS: [(&str, &str); 9] = [
     ("_mib", "MiB"),
     ("_bytes", "B"),
 ];
+const SHARED: &str = "setting";
 const SIZES: [&str; 5] =
     ["field_length", "min_field_length", "key_size", "value_size", "field_size"];
 
@@ -162,6 +163,11 @@ impl Setting {
     /// How many combinations of these columns the rows have.
     pub fn count(columns: &[&Self], rows: &[usize]) -> usize {
         BTreeSet::from_iter(rows.iter().map(|row| Self::key(columns, *row))).len()
+    }
+
+    /// Whether it puts the numbers of several strategies on one scale.
+    pub fn is_shared(&self) -> bool {
+        self.role == Role::Piece && self.name == format!("{}.{SHARED}", self.axis)
     }
 
     fn varies(&self) -> bool {
@@ -334,7 +340,7 @@ fn pieces(axis: &Setting) -> Vec<Setting> {
     let levels: Option<Vec<&Level>> = (0..split.len()).map(only).collect();
     let shared = levels.filter(|_| numeric.len() > 1).map(|levels| {
         let names = Vec::from_iter(numeric.iter().map(|it| &it.name[axis.name.len() + 1..]));
-        column("setting", levels.iter().map(|it| Some(it.text.clone())).collect())
+        column(SHARED, levels.iter().map(|it| Some(it.text.clone())).collect())
             .titled(&names.join(" or "), "")
             .edited(|row, it| it.label.clone_from(&levels[row].label))
     });

@@ -6,6 +6,7 @@ use super::goal::{Goal, metrics_named};
 use crate::collect::{distinct, grouped};
 use crate::metric::Metric;
 use crate::record::{BACKEND_LABEL, Cell, RunRecord, TARGET_LABEL, TrialRecord, Value};
+use crate::tidy::cases::aliases;
 use crate::tidy::cells::{Group, groups};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
@@ -21,6 +22,8 @@ pub(crate) fn complete(run: &mut RunRecord) {
     }
     mark_absent_counters(run);
     keep_windows(run);
+    let aliases = aliases(run);
+    run.trials.iter_mut().for_each(|it| it.aliases = aliases.clone());
 }
 
 /// Obtains each windowed metric of the question once: that decodes a histogram for every second.

@@ -89,8 +89,11 @@ pub(crate) fn check(limit: &Limit, trials: &[&TrialRecord]) -> Check {
         true => limit.metric.by_kind(trials),
         false => vec![limit.metric.clone()],
     };
+    let is_whole = figures.len() == 1;
     let each = figures.into_iter().map(|metric| check_one(&Limit { metric, ..*limit }, trials));
-    worst(each).unwrap_or_else(|| Check::new(limit, Status::Met))
+    let found = worst(each).unwrap_or_else(|| Check::new(limit, Status::Met));
+    // If updates are the only writes, the result calls them writes, as the table does.
+    if is_whole { Check { limit: limit.clone(), ..found } } else { found }
 }
 
 /// Checks that the trials of a choice, at all its loads together, exercised a limit.

@@ -138,6 +138,10 @@ pub(super) fn decide(info: &OpenInfo, trials: &[TrialRecord], rules: Rules) -> D
         decision = reconcile(decision, decide_once(info, &all, rules), &groups(trials));
         decision.outcome = outcome(&decision, info, trials);
     }
+    if info.expect.is_some() && info.answer.is_none() {
+        // The default limits only keep a ranking fair, and a test ranks nothing.
+        decision.rows.iter_mut().for_each(|row| row.checks.retain(|it| !it.is_implied));
+    }
     decision
 }
 

@@ -3,7 +3,7 @@
 use super::Question;
 use super::conditions::{Check, Status, check, worst};
 use super::contrast::Contrast;
-use super::decide::{Decision, Row};
+use super::decide::{Decision, Finding, Row};
 use super::describe;
 use super::goal::{Goal, Limit, Order};
 use super::render::failure;
@@ -12,15 +12,19 @@ use crate::collect::distinct;
 use crate::metric::{Estimate, Metric};
 use crate::number::{self, percent, span_of_percent};
 use crate::record::{OpenInfo, TrialRecord};
+use crate::text::Sheet;
 use crate::tidy::choices::Grid;
-use crate::words::{first_few, list, quoted, sentence_case};
+use crate::words::{first_few, list, quoted};
 use quorate_checks::statistics::{ALPHA, Comparison};
 use std::slice::from_ref;
 
 /// Leads that are further apart than this ratio are not averaged.
 const ALIKE: f64 = 1.1;
-/// Of more loads, a sentence has those with the smallest and the largest lead.
-const MOST_LOADS: usize = 4;
+/// Of more loads, the table has those with the smallest and the largest lead.
+const MOST_LOADS: usize = 6;
+/// A sentence names this many tied rivals, or this many targets that were met.
+const MOST_NAMED: usize = 2;
+pub(super) const AMONG: &str = " of the choices that meet the conditions";
 
 /// A decision that has ranked its rows.
 pub(super) struct Headline<'a> {
@@ -88,52 +92,77 @@ impl Headline<'_> {
         trend.unwrap_or(metric.titled(&self.value(row)))
     }
 
-    /// `R=1 W=3 has the lowest read p50: 0.24 ms, 52 % below R=2 W=2 (95 % CI 48 to 56 %).` A lead
-    /// that varies has a further line for each load.
+    /// `lowest read p50`, and whether that leaves out some choices.
+    pub fn best(&self) -> (String, bool) {
+        let best = self.metric().superlative(self.goal.order == Order::Highest);
+        (best, self.decision.rows.iter().any(|it| it.misses() > 0))
+    }
+
+    /// `R=1 W=3 has the lowest read p50: 0.24 ms, 52 % below R=2 W=2 (95 % CI 48 to 56 %).`
     pub fn winner(&self) -> String {
         let rows = &self.decision.rows;
         let (name, own) = (quoted(&rows[0].name), self.value(&rows[0]));
-        let rival = match rows.get(1) {
+        match rows.get(1) {
             None => return format!("{}: {}.", rows[0].name, self.alone()),
             Some(it) if it.misses() > 0 => {
-                let only = "is the only choice that meets the conditions";
-                return format!("{name} {only}: {}.", self.metric().titled(&own));
+                return format!("{name} is {}: {}.", self.margin(), self.metric().titled(&own));
             }
-            Some(it) => it,
+            Some(_) => {}
+        }
+        let (best, has_misses) = self.best();
+        let among = if has_misses { AMONG } else { "" };
+        let tied = match Vec::from_iter(rows.iter().filter(|it| it.is_tied)) {
+            all if all.is_empty() => {
+                return format!("{name} has the {best}{among}: {own}, {}.", self.margin());
+            }
+            all if all.len() > MOST_NAMED => format!("with {} other choices", all.len()),
+            all => format!("against {}", list(all.into_iter().map(|it| self.against(it)))),
         };
-        let best = self.metric().superlative(self.goal.order == Order::Highest);
-        let has_misses = rows.iter().any(|it| it.misses() > 0);
-        let among = if has_misses { " of the choices that meet the conditions" } else { "" };
-        let against = |it: &Row| format!("{} for {}", self.value(it), quoted(&it.name));
-        let tied = list(rows.iter().filter(|it| it.is_tied).map(against));
-        if !tied.is_empty() {
+        let none = if has_misses { "No such choice" } else { "No choice" };
+        format!(
+            "{name} ties for the {best}{among}: {own}, {tied}. {none} beats it by more than {} %.",
+            self.tolerance()
+        )
+    }
+
+    fn tolerance(&self) -> String {
+        number::significant(100.0 * self.decision.rules.tolerance)
+    }
+
+    fn against(&self, row: &Row) -> String {
+        format!("{} for {}", self.value(row), quoted(&row.name))
+    }
+
+    /// How a winner stands to its closest rival, in words that follow its value.
+    pub fn margin(&self) -> String {
+        let rival = &self.decision.rows[1];
+        let (other, ratio) = (quoted(&rival.name), rival.ratio.filter(|_| rival.has_interval));
+        if rival.misses() > 0 {
+            return "the only choice that meets the conditions".into();
+        } else if self.decision.rows.iter().any(|it| it.is_tied) {
             // The test is one-sided: it does not show that the others are as close to the leader.
-            let tolerance = number::significant(100.0 * self.decision.rules.tolerance);
-            let none = if has_misses { "No such choice" } else { "No choice" };
-            return format!(
-                "{name} ties for the {best}{among}: {own}, against {tied}. {none} beats it by \
-                 more than {tolerance} %."
-            );
+            return format!("tie: none is over {} % better", self.tolerance());
+        } else if self.leads().is_some() {
+            return format!("with a lead over {other} that varies");
         }
-        let (wins, other) = (format!("{name} has the {best}{among}"), quoted(&rival.name));
-        if let Some(each) = self.leads(rival) {
-            return format!("{wins}. Its lead over {other} varies.\n{}", each.join("\n"));
-        }
-        let Some(it) = rival.ratio.filter(|_| rival.has_interval) else {
-            return format!("{wins}: {own}, against {}.", against(rival));
-        };
+        let Some(it) = ratio else { return format!("against {}", self.against(rival)) };
         let side = if self.goal.order == Order::Highest { "above" } else { "below" };
         let mean = if rival.loads.len() > 1 { " on average" } else { "" };
         let by = (1.0 / it.ratio - 1.0).abs();
         let interval = self.interval((it.low, it.high), |a, b| {
             span_of_percent(a.abs().min(b.abs()), a.abs().max(b.abs()))
         });
-        format!("{wins}: {own}, {} {side} {other}{mean}{interval}.", percent(by))
+        format!("{} {side} {other}{mean}{interval}", percent(by))
     }
 
-    /// A sentence on the lead over a rival at each load. None if one mean stands for all.
-    fn leads(&self, rival: &Row) -> Option<Vec<String>> {
-        let leader = &self.decision.rows[0];
+    /// The lead of a sole winner over its closest rival at each load. None if one mean stands for
+    /// all.
+    pub fn leads(&self) -> Option<Sheet> {
+        let [leader, rival, ..] = &self.decision.rows[..] else { return None };
+        let has_ties = self.decision.rows.iter().any(|it| it.is_tied);
+        if self.decision.finding != Finding::Winner || rival.misses() > 0 || has_ties {
+            return None;
+        }
         let [own, other] = [leader, rival].map(|it| self.estimates(it));
         let ratio = |at: &usize| Some(other.get(*at)?.as_ref()?.known()? / own[*at]?.known()?);
         let mut shown = Vec::from_iter((0..own.len()).filter(|it| ratio(it) > Some(0.0)));
@@ -152,11 +181,11 @@ impl Headline<'_> {
             let found = found.filter(|_| leader.capacities.is_empty());
             let difference = found.map(|it| self.difference(&it)).unwrap_or_default();
             let [own, other] = [&own[*at], &other[*at]].map(|it| self.state(it));
-            let load = sentence_case(&self.load_name(leader.loads[*at]));
-            format!("{load}: {own} against {other}{difference}.")
+            [self.load_name(leader.loads[*at]), own, other, difference]
         };
-        let between = (rest > 0).then(|| format!("The {rest} other leads lie between these."));
-        Some(shown.iter().map(at).chain(between).collect())
+        let between = [&format!("{rest} other loads"), "", "", "between these"].map(String::from);
+        let rows = Vec::from_iter(shown.iter().map(at).chain((rest > 0).then_some(between)));
+        Some(Sheet::of(["load", &leader.name, &rival.name, "difference"], &rows))
     }
 
     /// Of the leader's value relative to the rival's.
@@ -165,9 +194,9 @@ impl Headline<'_> {
         let [least, by, most] = [high, found.ratio(), low].map(|it| 1.0 / it - 1.0);
         let size = match most < 0.0 || least > 0.0 {
             true => number::lower_or_higher(by),
-            false => "no significant difference".into(),
+            false => "not significant".into(),
         };
-        format!(", {size}{}", self.interval((low, high), number::span_of_differences))
+        size + &self.interval((low, high), number::span_of_differences)
     }
 
     /// The confidence interval of a rival's ratio to the leader, as the leader's difference from
@@ -210,7 +239,9 @@ pub(super) fn targets(outcome: Outcome, info: &OpenInfo, trials: &[TrialRecord])
     }
     let all = if table.choices.len() > 1 { "Every choice" } else { "It" };
     let found = worst(checks.iter().map(|it| it.2.clone()))?;
-    if found.status == Status::Met {
+    if found.status == Status::Met && limits.len() > MOST_NAMED {
+        return Some(format!("{all} met all {} targets.", limits.len()));
+    } else if found.status == Status::Met {
         let highest = |limit: &Limit| {
             let seen = checks.iter().filter(|it| it.1 == limit).filter_map(|it| it.2.seen);
             let (metric, most) = (&limit.metric, seen.map(|it| it.value).reduce(f64::max)?);

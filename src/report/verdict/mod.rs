@@ -52,13 +52,16 @@ mod tests;
 pub(crate) mod tradeoff;
 mod warnings;
 
+use crate::number::percent;
 use crate::record::RunRecord;
+use crate::text::Sheet;
+use crate::tidy::choices::Grid;
 use cases::Cases;
 pub(crate) use cases::{Case, Standings};
 pub(crate) use complete::complete;
 pub(crate) use conditions::check;
 pub(crate) use contrast::{bias, is_uneven, samples};
-use decide::Rules;
+use decide::{Decision, Rules};
 pub(crate) use decide::{holm_at, may_be_own, with_disturbed};
 pub use effects::Effect;
 pub(crate) use flaws::flaws;
@@ -79,9 +82,11 @@ pub const RATE_PRECISION: f64 = 1.1;
 #[derive(Clone, Debug)]
 pub(crate) struct Explained {
     pub answer: Answer,
-    /// The parts of [`Answer::sentence`]: the result or that of each case, and the targets.
+    /// The parts of [`Answer::sentence`]: the result, and whether the targets were met.
     pub headline: Vec<String>,
-    /// What [`Answer::sure`] ends with, the most important first.
+    /// The result in each case, load or scenario, if one sentence cannot give it.
+    pub table: Sheet,
+    /// The parts of [`Answer::sure`], the most important first.
     pub warnings: Vec<String>,
     /// Empty without `for_each`.
     pub cases: Vec<Case>,
@@ -133,19 +138,31 @@ pub(crate) fn explain(run: &RunRecord) -> Explained {
     };
     warnings.extend(warnings::of(&decision, info, trials, &of_choices));
     warnings.extend(looks(design, design.share_of_level()));
+    let floor = decision.floor.map(|it| percent(it - 1.0));
+    warnings.extend(floor.map(|it| format!("Two identical clusters differed by {it}.")));
     let (mut answer, _) = render::answer(&decision, &warnings, run);
     broken::conclude(&mut answer, &decision, info);
-    if let Some(tradeoff) = &tradeoff {
-        tradeoff.conclude(&mut answer);
-    }
-    let (mut headline, standings, cases) = match cases {
-        Some(cases) => (cases.conclude(&mut answer, run), cases.standings, cases.all),
-        None => {
-            let lines = answer.sentence.split('\n').map(String::from).collect();
-            (lines, cases::standings(&decision, &answer, run), vec![])
-        }
+    let table = match (&tradeoff, &cases) {
+        (Some(tradeoff), _) => tradeoff.conclude(&mut answer),
+        (_, Some(cases)) => cases.conclude(&mut answer, run),
+        _ if decision.outcome == Outcome::NotAsExpected => render::failures(&decision),
+        _ => leads(&decision, run).unwrap_or_default(),
     };
+    let (standings, cases) = match cases {
+        Some(cases) => (cases.standings, cases.all),
+        None => (cases::standings(&decision, &answer, run), vec![]),
+    };
+    let mut headline = vec![answer.sentence.clone()];
     headline.extend(headline::targets(answer.outcome, info, trials));
     answer.sentence = headline.join(" ");
-    Explained { answer, headline, warnings, cases, standings }
+    Explained { answer, headline, table, warnings, cases, standings }
+}
+
+/// None unless the sentence names a winner whose lead varies.
+fn leads(decision: &Decision, RunRecord { info, trials, .. }: &RunRecord) -> Option<Sheet> {
+    let is_ranking = matches!(decision.outcome, Outcome::Best | Outcome::Undecided)
+        && !info.interrupted
+        && !info.has_broken_strategy();
+    let goal = decision.goal.as_ref().filter(|_| is_ranking)?;
+    headline::Headline { goal, decision, table: &Grid::of(trials, goal.seeks_rate()) }.leads()
 }

@@ -15,9 +15,13 @@ use crate::metric::recorded::PROMISES;
 use crate::metric::{self, Metric};
 use crate::number::{self, percent};
 use crate::record::{OpenInfo, RunRecord, TrialRecord};
+use crate::text::Sheet;
 use crate::tidy::choices::Grid;
 use crate::words::{first_few, list, quoted};
 use std::fmt;
+
+/// The table of a failed test has this many rows.
+const MOST_FAILURES: usize = 8;
 
 /// The answer, and the advice that its `next` puts into words.
 pub(super) fn answer(
@@ -39,7 +43,7 @@ pub(super) fn answer(
     let (sentence, reason) = match outcome {
         Outcome::NotAsExpected => {
             let mut open = decision.unmet.iter().filter(|it| !it.1.is_missed());
-            (format!("Failed: {}.", first_few(&unmet)), open.find_map(|it| it.1.reason()))
+            (failed(decision, &unmet, &table), open.find_map(|it| it.1.reason()))
         }
         _ if info.interrupted => ("No verdict: the run was interrupted.".into(), None),
         Outcome::Passed => (format!("Passed: every choice met {met}.{}", unlimited(run)), None),
@@ -54,14 +58,11 @@ pub(super) fn answer(
     if outcome == Outcome::NotAsExpected {
         choices.sort_by_key(|it| !it.failures.is_empty());
     }
-    let floor = decision
-        .floor
-        .map(|it| format!("Two identical clusters differed by {}.", percent(it - 1.0)));
     let advice = advice(decision, reason, run);
     let answer = Answer {
         outcome,
         sentence,
-        sure: Vec::from_iter(floor.into_iter().chain(warnings.iter().cloned())).join(" "),
+        sure: warnings.join(" "),
         next: advice.text(run),
         invalid: flaws.into_iter().map(|it| it.warning).reduce(|a, b| format!("{a} {b}")),
         expected: has_passed.then(|| format!("Every choice met {met}")),
@@ -74,6 +75,37 @@ pub(super) fn answer(
             .unwrap_or_default(),
     };
     (answer, advice)
+}
+
+/// `unmet` has the failures of the choices, and then those of the whole run.
+fn failed(decision: &Decision, unmet: &[String], table: &Grid<'_>) -> String {
+    if failures(decision).is_empty() {
+        return format!("Failed: {}.", first_few(unmet));
+    }
+    let (names, all) = (distinct(decision.unmet.iter().map(|it| &it.0)), table.choices.len());
+    let who = match names.len() {
+        count @ 2.. if count == all => "no choice met".to_string(),
+        count @ 4.. => format!("{count} of {all} choices did not meet"),
+        _ => format!("{} did not meet", list(names.iter().map(|it| quoted(it)))),
+    };
+    let parts = [format!("{who} what `expect` asks")].into_iter();
+    let parts = Vec::from_iter(parts.chain(unmet[decision.unmet.len()..].iter().cloned()));
+    let others = table.choices.iter().filter(|it| !names.contains(&&it.name));
+    let rest = match &Vec::from_iter(others)[..] {
+        [] => String::new(),
+        [one] => format!(" {} met it.", quoted(&one.name)),
+        more => format!(" The other {} choices met it.", more.len()),
+    };
+    format!("Failed: {}.{rest}", first_few(&parts))
+}
+
+/// What the choices of a test have missed. Empty if that fits into a sentence.
+pub(super) fn failures(decision: &Decision) -> Sheet {
+    let all = if decision.unmet.len() > 1 { &decision.unmet[..] } else { &[] };
+    let rows = all.iter().take(MOST_FAILURES).map(|it| [it.0.clone(), failure(&it.1).sentence()]);
+    let more = all.len().saturating_sub(MOST_FAILURES);
+    let more = (more > 0).then(|| [format!("{more} more"), "see answer.json".into()]);
+    Sheet::of(["choice", "not met"], &Vec::from_iter(rows.chain(more)))
 }
 
 /// Explains why a test has passed although its table marks a row as failing.

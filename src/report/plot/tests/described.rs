@@ -333,3 +333,17 @@ fn the_only_store_that_ran_is_named_and_so_are_the_others() {
     let chart = chart(&run, "{kind: bars, y: rate}");
     assert_eq!([&chart.marks[0].point, &chart.warnings[0]], ["quorate", "Not measured: etcd."]);
 }
+
+#[test]
+fn a_setting_that_changes_with_another_one_is_named() {
+    let run = swept("links", &["a-b 0ms, a-c 0ms", "a-b 10ms, a-c 40ms"]);
+    let along = chart(&run, "{x: a-b, y: read.p99}");
+    assert_eq!(along.remarks, ["Also varies: a-c (0ms; 40ms)."]);
+    assert!(along.notes.contains(&"Varied: links (a-b and a-c).".to_string()));
+    let csv = String::from_utf8(along.csv()).unwrap();
+    assert!(csv.contains(",note,links\n") && csv.ends_with(",\"a-b 10ms, a-c 40ms\"\n"), "{csv}");
+    assert_eq!(chart(&run, "{by: a-b, y: read.p99}").remarks, along.remarks);
+    assert_eq!(chart(&run, "{x: links, y: read.p99}").remarks, [""; 0]);
+    assert_eq!(super::figures(&run)[0].chart.x.header.name, "", "a row for each value");
+    assert!(along.is_flat() && !chart(&quorums(&[50.0]), "{y: read.p50}").is_flat());
+}

@@ -277,7 +277,9 @@ fn a_report_warns_of_missing_glyphs_escapes_names_and_keeps_other_files() {
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
     assert_eq!(read("plots/timeline-old.svg"), "kept");
     let page = read("report.html");
-    assert!(page.contains(&read("plots/answer.svg")) && !page.contains("<i>"));
+    assert!(page.contains("</svg>") && !page.contains("<i>"));
+    let is_linked = page.contains("varies in them: <a href=\"plots/answer.svg");
+    assert!(is_linked && !page.contains(&read("plots/answer.svg")), "it has one value a panel");
     assert!(read("table.md").contains("| R=1 W=1 |") && read("table.tex").contains("R=1 W=1 &"));
 }
 

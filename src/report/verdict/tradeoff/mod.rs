@@ -12,7 +12,8 @@ mod words;
 use super::{Answer, Outcome, Sample, bias, check};
 use crate::collect::distinct;
 use crate::metric::Metric;
-use crate::record::{BACKEND_LABEL, Cell, RunRecord, SIMULATION, TrialRecord};
+use crate::record::{Aliases, BACKEND_LABEL, Cell, RunRecord, SIMULATION, TrialRecord};
+use crate::text::Sheet;
 use crate::tidy::choices::{Grid, same_load};
 use crate::tidy::variant::{Variant, Variants};
 use crate::verdict::Question;
@@ -24,6 +25,7 @@ pub(crate) struct Tradeoff {
     pub scenarios: Vec<Scenario>,
     /// The cells that have no point, each with the reason.
     pub omitted: Vec<String>,
+    aliases: Aliases,
 }
 
 /// One load, on whatever backend.
@@ -113,7 +115,7 @@ impl Tradeoff {
         for scenario in &mut scenarios {
             scenario.curves.sort_by(|a, b| a.strategy.cmp(&b.strategy));
         }
-        Self { metrics, scenarios, omitted }
+        Self { metrics, scenarios, omitted, aliases: Aliases::of(trials) }
     }
 
     pub fn curves(&self) -> impl Iterator<Item = &Curve> {
@@ -129,8 +131,8 @@ impl Tradeoff {
         if self.scenarios.is_empty() { Outcome::NoData } else { Outcome::Passed }
     }
 
-    /// Replaces the ranking in `answer`.
-    pub fn conclude(&self, answer: &mut Answer) {
+    /// Replaces the ranking in `answer`. Returns the leads that its sentence has no room for.
+    pub fn conclude(&self, answer: &mut Answer) -> Sheet {
         let has_curve = !self.scenarios.is_empty();
         answer.sentence = match has_curve {
             true => self.result(),
@@ -143,6 +145,7 @@ impl Tradeoff {
         for choice in &mut answer.choices {
             (choice.ratio, choice.trails) = (None, None);
         }
+        self.table()
     }
 }
 

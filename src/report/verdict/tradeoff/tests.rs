@@ -65,10 +65,12 @@ fn the_best_curve_is_named_first_even_if_another_has_the_widest_lead() {
     let middle = &[(2.0, 5.0), (150.0, 1.5)][..];
     let best = &[(1.0, 4.0), (100.0, 1.2)][..];
     let others = [("slow", &[(200.0, 50.0)][..]), ("slower", &[(300.0, 60.0)][..])];
-    let (answer, _) = judged(run(&[("middle", middle), ("best", best), others[0], others[1]]));
-    let first = answer.sentence.split(". ").next().unwrap();
+    let (answer, tradeoff) =
+        judged(run(&[("middle", middle), ("best", best), others[0], others[1]]));
+    let first = &answer.sentence;
     assert!(first.contains("best has a lower detection time than middle"), "{answer:?}");
-    assert!(first.ends_with("it also leads slow and slower, each in some range"), "{answer:?}");
+    assert!(first.ends_with("it also leads slow and slower, each in some range."), "{answer:?}");
+    assert_eq!(tradeoff.table().rows[3][..2], ["middle", "slow"]);
 }
 
 #[test]
@@ -97,6 +99,24 @@ fn settings_that_violate_a_condition_or_miss_crashes_are_on_no_curve() {
 }
 
 #[test]
+fn scenarios_without_a_lead_say_so_and_give_their_ends() {
+    let of = |curves: &[(&str, &[(f64, f64)])]| {
+        let mut all = run(curves);
+        let mut lossy = all.trials.clone();
+        lossy
+            .iter_mut()
+            .for_each(|it| _ = it.cell.labels.insert("network.loss".into(), "1".into()));
+        all.trials.extend(lossy);
+        let (answer, tradeoff) = judged(all);
+        assert!(tradeoff.table().rows[1][2].starts_with("a threshold 2 ("), "{answer:?}");
+        answer.sentence
+    };
+    assert!(of(&[("a", FAST)]).ends_with("comes with a worse detection time."));
+    let close = of(&[("a", FAST), ("b", &[(5.0, 3.0), (50.0, 1.5)])]);
+    assert!(close.contains("no strategy has a clear overall lead"), "{close}");
+}
+
+#[test]
 fn scenarios_stay_apart_and_real_points_do_not_decide() {
     let mut all = run(&[]);
     for loss in 0..4 {
@@ -111,7 +131,8 @@ fn scenarios_stay_apart_and_real_points_do_not_decide() {
     let (answer, tradeoff) = judged(all);
     assert_eq!(tradeoff.scenarios.iter().map(winners).collect::<Vec<_>>(), [["a"]; 4]);
     assert_eq!(tradeoff.curves().map(|it| it.real.len()).sum::<usize>(), 12);
-    assert_eq!(answer.sentence.split(". ").count(), 3, "{answer:?}");
+    assert!(answer.sentence.ends_with("goes to a in 4 of 4 scenarios."), "{answer:?}");
+    assert_eq!(tradeoff.table().rows[3][..3], ["loss 3", "a", "b"]);
 }
 
 /// Strategies on the curves y = factor / x, each at `settings` random points of a coarse lattice.
