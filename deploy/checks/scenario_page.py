@@ -15,6 +15,7 @@ from playwright.sync_api import Page, expect, sync_playwright
 
 TOUR = sorted((Path(__file__).resolve().parents[2] / "tests/scripts/tour").glob("*.qs"))
 REQUEST = re.compile(r"(?:put|get) n\d+ (\S+)")
+MORE = re.compile(r"^and \d+ more$")
 HOLDS = re.compile(r"^n\d+ holds \S+: (.*?)(?:; record \w+)?$", re.MULTILINE)
 
 # Presses Next until the end. Returns, for each step, its line and each node's copy as it is shown.
@@ -32,6 +33,17 @@ WALK = """() => {
     document.querySelector("nav .main").click();
   }
   return steps;
+}"""
+
+# Selects each request that has an outcome, and presses `o`. Counts them, and the outcomes reached.
+OUTCOMES = """() => {
+  const ended = trace.requests.filter((it) => it.outcome);
+  const reaches = ({ sent, outcome }) => {
+    pick(sent);
+    document.dispatchEvent(new KeyboardEvent("keydown", { key: "o" }));
+    return document.querySelector(".row.current").dataset.moment === `${outcome.at}`;
+  };
+  return [ended.length, ended.filter(reaches).length];
 }"""
 
 
@@ -142,6 +154,107 @@ def show_hostile_text(page: Page) -> None:
     expect(page.locator(".row", has_text="put other")).to_have_count(0)
 
 
+def select(page: Page, url: str, moment: int, more: str = "") -> None:
+    page.goto("about:blank")
+    page.goto(f"{url}#at={moment}{more}")
+
+
+def busy_scenario() -> list[str]:
+    """Five nodes and their clients, with requests that overlap, fail and have long labels."""
+    lines = [
+        "cluster nodes=5 linearizable=lock",
+        "tick 10ms",
+        f"put n1 {'key' * 20} {'value' * 12}",
+    ]
+    for fault in ["tick 1ms", "pause n4", "crash n5"]:
+        lines.append(fault)
+        for node in range(1, 6):
+            lines += [f"put n{node} k{node} v level=all &", f"get n{node} k1 &"]
+            lines += [f"put n{node} lock v{node} &", "tick 1ms"]
+        lines.append("scan n1")
+    return [*lines, "resume n4", "tick 3s"]
+
+
+def follow_links(page: Page, url: str) -> None:
+    page.goto(url)
+    ended, reached = page.evaluate(OUTCOMES)
+    assert ended == reached > 40, (ended, reached)
+    sent, end = page.evaluate(
+        "trace.requests.map((it) => [it.sent, it.outcome.at]).find(([from, to]) => to > from + 9)"
+    )
+    for link in ["#related h3.outcome + div button", "#requests li:last-child .outcome"]:
+        select(page, url, sent)
+        page.locator(link).click()
+        expect(page.locator(".row.current")).to_have_attribute("data-moment", str(end))
+
+    crowded = page.evaluate("effects.findIndex((it) => it.length > 9)")
+    select(page, url, crowded)
+    page.locator("#related").get_by_role("button", name=MORE).last.click()
+    effects = page.locator("#related .effects ~ div")
+    expect(effects).to_have_count(page.evaluate(f"effects[{crowded}].length"))
+
+    select(page, url, 0)
+    page.get_by_label("Node").focus()
+    page.get_by_label("Node").select_option("n2")
+    for row, key in enumerate(["ArrowRight", "ArrowDown"], start=2):
+        page.keyboard.press(key)
+        expect(page.locator("#position")).to_have_text(re.compile(f"^{row} of"))
+        expect(page.get_by_label("Node")).to_have_value("2")
+
+
+def follow_findings(page: Page) -> None:
+    lines = ["cluster nodes=3", "tick 10ms"]
+    for key in "abcdefgh":
+        lines += [f"put n1 {key} old{key} &", f"put n2 {key} new{key} &", "tick 10ms"]
+    select(page, page_of(write("findings", lines)), 0, "&key=0&only=1")
+    expect(page.locator("#rule")).to_have_text("a, lww")
+    page.locator("#findings").get_by_role("button", name="and 2 more").click()
+    expect(page.locator(".finding")).to_have_count(8)
+    expect(page.locator("#position")).to_have_text(re.compile("^1 of"))
+    page.locator(".finding").last.click()
+    expect(page.locator("#rule")).to_have_text("h, lww")
+    expect(page.locator(".row.current")).to_contain_text("lost update")
+    expect(page.locator("#copies .value").first).to_have_text(re.compile("(old|new)h"))
+
+
+def show_partition(page: Page) -> None:
+    lines = ["cluster nodes=5", "tick 10ms", "partition n1 n3 | n2 n4 n5", "put n1 k v level=one"]
+    page.goto(page_of(write("partition", [*lines, "put n2 k w level=one"])))
+    page.keyboard.press("End")
+    expect(page.locator("#links")).to_have_text("Cut: n1 n3 ↔ n2 n4 n5.")
+    expect(page.locator("#names b")).to_have_text(["c1", "c2", "n1", "n3", "n2", "n4", "n5"])
+    walls = page.locator(".wall").evaluate_all("(all) => all.map((it) => it.getBBox().x)")
+    between = page.evaluate("(xOf(3) + xOf(2)) / 2")
+    assert walls and all(abs(it - between) < 1 for it in walls), walls
+    screenshot(page, "partition")
+    # Messages from n1 to n3 pass between the lanes of n1 and n2.
+    page.goto(page_of(write("cut", ["cluster nodes=3", "cut n1 -> n2", "put n1 k v"])))
+    page.keyboard.press("End")
+    expect(page.locator("rect.cut").first).to_be_attached()
+    expect(page.locator(".wall")).to_have_count(0)
+
+
+def read_on_a_phone(page: Page, url: str) -> None:
+    page.set_viewport_size({"width": 390, "height": 720})
+    select(page, url, 0)
+    assert page.evaluate("NODES.length") >= 5
+    assert page.evaluate("scroller.scrollWidth <= scroller.clientWidth")
+    longest = "(a, b) => trace.texts[trace.events[b].label].length"
+    longest += " - trace.texts[trace.events[a].label].length"
+    for moment in page.evaluate(f"view.rows.toSorted({longest}).slice(0, 3)"):
+        select(page, url, moment)
+        assert page.evaluate("document.documentElement.scrollWidth") <= 390
+        label = page.locator(".row.current .label")
+        expect(label).to_be_in_viewport(ratio=0.99)
+        assert label.evaluate("(it) => it.scrollHeight <= it.clientHeight + 1"), moment
+    screenshot(page, "five-nodes")
+
+
+def screenshot(page: Page, name: str) -> None:
+    for folder in sys.argv[1:]:
+        page.screenshot(path=f"{folder}/{name}.png", full_page=True)
+
+
 def look(page: Page, url: str) -> None:
     for name, width, height in [("light", 1440, 960), ("dark", 1280, 800), ("phone", 390, 844)]:
         page.set_viewport_size({"width": width, "height": height})
@@ -149,8 +262,7 @@ def look(page: Page, url: str) -> None:
         page.goto(url)
         page.keyboard.press("f")
         assert page.evaluate("document.documentElement.scrollWidth") <= width, name
-        for folder in sys.argv[1:]:
-            page.screenshot(path=f"{folder}/{name}.png", full_page=True)
+        screenshot(page, name)
 
 
 with sync_playwright() as playwright:
@@ -171,6 +283,11 @@ with sync_playwright() as playwright:
     lost_update = page_of(TOUR[2])
     use_controls(page, lost_update)
     show_hostile_text(page)
+    busy = page_of(write("busy", busy_scenario()))
+    follow_links(page, busy)
+    follow_findings(page)
+    show_partition(page)
+    read_on_a_phone(page, busy)
     look(page, lost_update)
     assert not errors, errors
     browser.close()

@@ -71,8 +71,11 @@ function select(moment, reveals = true) {
 
 /** Selects an event, and shows its key. @param {Moment} moment */
 function pick(moment, reveals = true) {
-  if (!view.onlyKey) view.key = trace.events[moment].key ?? view.key;
-  select(moment, reveals);
+  const key = trace.events[moment].key ?? view.key;
+  const refilters = view.onlyKey && key !== view.key;
+  [view.at, view.key] = [moment, key];
+  if (refilters) refilter();
+  else select(moment, reveals);
 }
 
 /** @param {number} rows */
@@ -97,6 +100,7 @@ const ACTIONS = {
   End: () => step(Infinity),
   c: () => pickIfAny(trace.events[view.at].causes.at(-1)),
   e: () => pickIfAny(effects[view.at][0]),
+  o: () => pickIfAny(requestAt(view.at)?.outcome?.at),
   f: () => pickIfAny((trace.findings.find((it) => it[0] > view.at) ?? trace.findings[0])?.[0]),
 };
 
@@ -106,10 +110,8 @@ function showHeader() {
   const narrowed = trace.narrowed && ` (without ${trace.narrowed})`;
   byId("setup").textContent = trace.script[0][1] + narrowed;
   byId("failure").textContent = trace.failure;
-  const shown = trace.findings.slice(0, FINDINGS_MAX).map((it) => jump(it[0], it[1], "finding"));
-  const rest = trace.findings.length - shown.length;
-  if (rest > 0) shown.push(html("button", { class: "link", "data-key": "f" }, `${rest} more`));
-  byId("findings").replaceChildren(...shown);
+  const findings = limited(trace.findings, FINDINGS_MAX, (it) => jump(it[0], it[1], "finding"));
+  byId("findings").replaceChildren(...findings);
   trace.keys.forEach((key, value) => keyChoice.append(html("option", { value }, key.name)));
   nodeChoice.append(...NODES.map((value) => html("option", { value }, laneName(value))));
   byId("kinds").append(...boxes.map((box) => html("label", {}, box, box.value)));
@@ -118,7 +120,8 @@ function showHeader() {
 document.addEventListener("keydown", (event) => {
   const isPlain = !event.altKey && !event.ctrlKey && !event.metaKey;
   const action = ACTIONS[event.key];
-  if (!isPlain || !action || event.target instanceof HTMLSelectElement) return;
+  // Also on a filter: its list gets the keys only while it is open.
+  if (!isPlain || !action) return;
   event.preventDefault();
   action();
 });

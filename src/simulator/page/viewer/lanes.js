@@ -1,12 +1,17 @@
 // The diagram: a lane for each client and node, and a row for each event. Only the rows on the
 // screen exist.
 
-const ROW = 26;
+// On a narrow screen, a label has three lines.
+const rowHeight = () => (matchMedia("(max-width: 56rem)").matches ? 41 : 26);
 const SPARE_ROWS = 4;
 const CLIENTS = [...new Set(trace.requests.map((it) => -it.node))].sort((a, b) => b - a);
-const LANES = [...CLIENTS, ...NODES];
+// The sides of the largest partition lie next to each other.
+const [LARGEST = []] = trace.barriers.map((it) => it[1]).sort((a, b) => b.length - a.length);
+const SIDES = groupsOf(LARGEST);
+const IS_PARTITIONED = SIDES.some((it) => it.length > 1);
+const LANES = [...new Set([...CLIENTS, ...(IS_PARTITIONED ? SIDES.flat() : []), ...NODES])];
 const scroller = byId("diagram");
-const layout = { laneWidth: 0, first: -1 };
+const layout = { laneWidth: 0, row: rowHeight(), first: -1 };
 
 /** @type {Map<Lane, Track<number>>} How many requests each client is waiting for. */
 const waiting = new Map(
@@ -23,14 +28,16 @@ const waiting = new Map(
 const xOf = (lane) => (LANES.indexOf(lane) + 0.5) * layout.laneWidth;
 
 /** @param {Moment} moment */
-const yOf = (moment) => (rowOf(moment) - layout.first + 0.5) * ROW;
+const yOf = (moment) => (rowOf(moment) - layout.first + 0.5) * layout.row;
 
 function layOutLanes() {
-  layout.laneWidth = Math.min(76, Math.max(22, (scroller.clientWidth * 0.34) / LANES.length));
-  scroller.style.setProperty("--row", `${ROW}px`);
+  const least = scroller.clientWidth < 600 ? 14 : 22;
+  layout.row = rowHeight();
+  layout.laneWidth = Math.min(76, Math.max(least, (scroller.clientWidth * 0.34) / LANES.length));
+  scroller.style.setProperty("--row", `${layout.row}px`);
   scroller.style.setProperty("--lane", `${layout.laneWidth}px`);
   scroller.style.setProperty("--lanes", `${layout.laneWidth * LANES.length}px`);
-  byId("sheet").style.height = `${view.rows.length * ROW}px`;
+  byId("sheet").style.height = `${view.rows.length * layout.row}px`;
   const names = LANES.map((it) => html("b", { class: it < 0 ? "dim" : "" }, laneName(it)));
   byId("names").replaceChildren(...names);
 }
@@ -40,18 +47,25 @@ function layOutLanes() {
  * @param {Moment} moment
  */
 function bands(moment) {
-  const [y, width] = [yOf(moment), layout.laneWidth];
+  const [y, width, height] = [yOf(moment), layout.laneWidth, layout.row];
   /** @type {(name: string, x: number, width: number) => SVGElement} */
-  const band = (name, x, width) => svg("rect", { class: name, x, y, width, height: ROW });
+  const band = (name, x, width) => svg("rect", { class: name, x, y, width, height });
   const shapes = [];
   const barriers = valueAt(trace.barriers, moment) ?? [];
-  if (barriers.length > 0) {
-    const ends = barriers.flatMap((it) => [it.from, it.to]);
-    const [left, right] = [xOf(Math.min(...ends)), xOf(Math.max(...ends))];
-    shapes.push(band("cut", left - width / 2, right - left + width));
-    for (const { from, to } of barriers.filter((it) => Math.abs(it.from - it.to) === 1)) {
-      const x = (xOf(from) + xOf(to)) / 2;
-      shapes.push(svg("path", { class: "wall", d: `M${x} ${y}v${ROW}` }));
+  groupsOf(barriers).forEach((group, index) => {
+    const tint = { class: "cut", y, width, height, style: hue(index) };
+    shapes.push(...group.map((it) => svg("rect", { ...tint, x: xOf(it) - width / 2 })));
+  });
+  // A wall stands only where no message can cross.
+  const running = NODES.filter((it) => valueAt(trace.nodes[it - 1].state, moment));
+  for (const x of barriers.length > 0 ? running.map((it) => xOf(it) - width / 2) : []) {
+    const left = running.filter((it) => xOf(it) < x);
+    const across = barriers.filter(
+      ({ from, to }) =>
+        running.includes(from) && running.includes(to) && xOf(from) < x !== xOf(to) < x,
+    );
+    if (left.length > 0 && across.length >= 2 * left.length * (running.length - left.length)) {
+      shapes.push(svg("path", { class: "wall", d: `M${x} ${y}v${height}` }));
     }
   }
   for (const node of NODES) {
@@ -105,7 +119,7 @@ function arrows(moment) {
     return it.sent === null || rowOf(it.sent) < layout.first ? flight(moment) : [];
   }
   if (arrivals[moment].length > 0) return arrivals[moment].flatMap(flight);
-  const line = [x, y, xOf(it.to), y + ROW * 0.7];
+  const line = [x, y, xOf(it.to), y + layout.row * 0.7];
   return [arrow(line, look(moment, moment), { share: 0.6, lost: it.lost })];
 }
 
@@ -144,23 +158,23 @@ function dot(moment) {
   return svg("rect", { class: name, x: x - 4.5, y: y - 4.5, width: 9, height: 9 });
 }
 
-const firstRow = () => Math.max(0, Math.floor(scroller.scrollTop / ROW) - SPARE_ROWS);
+const firstRow = () => Math.max(0, Math.floor(scroller.scrollTop / layout.row) - SPARE_ROWS);
 
 function drawLanes() {
   layout.first = firstRow();
-  const count = Math.ceil(scroller.clientHeight / ROW) + 2 * SPARE_ROWS;
+  const count = Math.ceil(scroller.clientHeight / layout.row) + 2 * SPARE_ROWS;
   const moments = view.rows.slice(layout.first, layout.first + count);
   const shapes = [...moments.flatMap(bands), ...moments.flatMap(arrows), ...moments.map(dot)];
-  byId("window").style.top = `${layout.first * ROW}px`;
+  byId("window").style.top = `${layout.first * layout.row}px`;
   byId("window").replaceChildren(
     ...moments.map(row),
-    svg("svg", { height: moments.length * ROW, "aria-hidden": "true" }, ...shapes),
+    svg("svg", { height: moments.length * layout.row, "aria-hidden": "true" }, ...shapes),
   );
 }
 
 /** Keeps the selected row, and some after it, on the screen. */
 function revealRow() {
-  const [y, height] = [rowOf(view.at) * ROW, scroller.clientHeight];
-  const [least, most] = [y - height * 0.65, y - height * 0.15];
+  const [y, height] = [rowOf(view.at) * layout.row, scroller.clientHeight];
+  const [least, most] = [y - height * 0.5, y - height * 0.15];
   scroller.scrollTop = Math.min(most, Math.max(least, scroller.scrollTop));
 }

@@ -1,21 +1,34 @@
 // What the page shows of the selected moment, beside the diagram.
 
 const LINKS_MAX = 8;
+const VERSIONS_MAX = 50;
 
 /** @param {Moment} moment @param {string} text */
 const jump = (moment, text, name = "") =>
   html("button", { class: `link ${name}`, "data-moment": moment }, text);
 
+/**
+ * The first items, and a button that shows the others.
+ * @template T
+ * @param {T[]} items
+ * @param {number} most
+ * @param {(item: T) => HTMLElement} show
+ */
+function limited(items, most, show) {
+  const shown = items.slice(0, most).map(show);
+  if (items.length <= most) return shown;
+  const more = html("button", { class: "link more" }, `and ${items.length - most} more`);
+  more.onclick = () => more.replaceWith(...items.slice(most).map(show));
+  return [...shown, more];
+}
+
 /** @param {string} title @param {Moment[]} moments */
 function related(title, moments) {
-  const items = moments.slice(0, LINKS_MAX).map((moment) => {
+  const items = limited(moments, LINKS_MAX, (moment) => {
     const { us, label } = trace.events[moment];
-    return html("li", {}, html("time", {}, milliseconds(us)), jump(moment, trace.texts[label]));
+    return html("div", {}, html("time", {}, milliseconds(us)), jump(moment, trace.texts[label]));
   });
-  const rest = moments.length - items.length;
-  if (rest > 0) items.push(html("li", { class: "dim" }, `and ${rest} more`));
-  const heading = html("h3", { class: title.toLowerCase() }, title);
-  return items.length > 0 ? [heading, html("ul", {}, ...items)] : [];
+  return items.length > 0 ? [html("h3", { class: title.toLowerCase() }, title), ...items] : [];
 }
 
 function showEvent() {
@@ -27,7 +40,9 @@ function showEvent() {
   byId("statement").dataset.line = `${line}`;
   byId("says").textContent = trace.texts[says];
   byId("says").className = tone === "bad" ? "bad" : "";
+  const end = requestAt(view.at)?.outcome?.at ?? view.at;
   byId("related").replaceChildren(
+    ...related("Outcome", end === view.at ? [] : [end]),
     ...related("Causes", causes),
     ...related("Effects", effects[view.at]),
   );
@@ -35,7 +50,7 @@ function showEvent() {
 
 /** @param {Replica} replica */
 function versions({ versions, remark }) {
-  const chips = versions.slice(0, 50).map(({ value, stamp, request }) => {
+  const chips = limited(versions, VERSIONS_MAX, ({ value, stamp, request }) => {
     const write = request === null ? [] : [trace.requests[request]];
     return html(
       "div",
@@ -45,9 +60,7 @@ function versions({ versions, remark }) {
       ...write.map((it) => jump(it.sent, `#${it.number}`)),
     );
   });
-  const rest = versions.length - chips.length;
-  const notes = [rest > 0 ? `and ${rest} more` : "", remark].filter((it) => it);
-  return [...chips, ...notes.map((it) => html("div", { class: "remark dim" }, it))];
+  return remark ? [...chips, html("div", { class: "remark dim" }, remark)] : chips;
 }
 
 /** @param {TraceKey} key @param {number} node */
@@ -79,10 +92,11 @@ function requestCard({ number, node, text, level, sent, answers, outcome }) {
   const chips = come
     .slice(-16)
     .map((it) => jump(it.at, `${laneName(it.node)} ${it.verb}`, it.is_ack ? "ack" : "ack other"));
-  const end =
-    outcome && outcome.at <= view.at
-      ? jump(outcome.at, outcome.text, `outcome ${outcome.tone}`)
-      : html("span", { class: "outcome dim" }, "waiting");
+  const end = !outcome
+    ? html("span", { class: "dim" }, "no outcome on this page")
+    : outcome.at > view.at
+      ? jump(outcome.at, "waiting", "outcome")
+      : jump(outcome.at, outcome.text, `outcome ${outcome.tone}`);
   return html(
     "li",
     {},
@@ -141,13 +155,18 @@ function showVerdicts() {
   });
   byId("verdicts").replaceChildren(html("tr", {}, html("td", {}), ...head), ...rows);
   const barriers = valueAt(trace.barriers) ?? [];
+  const groups = groupsOf(barriers);
   const links = [false, true].flatMap((holds) => {
-    const all = barriers.filter((it) => it.holds === holds);
-    const pairs = new Set(all.map((it) => `${it.from} ${it.to}`));
-    const names = all.flatMap(({ from, to }) => {
-      const isMutual = pairs.has(`${to} ${from}`);
-      return isMutual && to < from ? [] : [`n${from} ${isMutual ? "↔" : "→"} n${to}`];
-    });
+    /** @type {(from: number[], to: number[]) => boolean} */
+    const bars = ([from], [to]) =>
+      barriers.some((it) => it.from === from && it.to === to && it.holds === holds);
+    const names = groups.flatMap((from) =>
+      groups.flatMap((to) => {
+        const sign = bars(to, from) ? "↔" : "→";
+        if (!bars(from, to) || (sign === "↔" && to[0] < from[0])) return [];
+        return [[from, to].map((it) => it.map(laneName).join(" ")).join(` ${sign} `)];
+      }),
+    );
     return names.length > 0 ? [`${holds ? "Held" : "Cut"}: ${names.join(", ")}.`] : [];
   });
   byId("links").textContent = links.join(" ");

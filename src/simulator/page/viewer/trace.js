@@ -66,6 +66,30 @@ function valueAt(track, moment = view.at) {
 /** The row of an event, or the one above it if it is hidden. @param {Moment} moment */
 const rowOf = (moment) => lastUpTo(view.rows, moment, (it) => it);
 
+/** The request to which an event belongs. @param {Moment} moment */
+const requestAt = (moment) => trace.requests.at(trace.events[moment].request ?? Infinity);
+
+/** @type {Map<Barrier[], number[][]>} */
+const knownGroups = new Map();
+
+/**
+ * The nodes with barriers, grouped by whom they are cut off from: the sides of a partition.
+ * @param {Barrier[]} barriers
+ */
+function groupsOf(barriers) {
+  if (barriers.length > 0 && !knownGroups.has(barriers)) {
+    /** @type {Record<string, number[]>} */
+    const groups = {};
+    for (const node of NODES) {
+      const own = barriers.filter((it) => it.from === node || it.to === node);
+      const ends = own.map((it) => `${it.from === node ? it.to : -it.from} ${it.holds}`);
+      if (ends.length > 0) (groups[ends.sort().join()] ??= []).push(node);
+    }
+    knownGroups.set(barriers, Object.values(groups));
+  }
+  return knownGroups.get(barriers) ?? [];
+}
+
 /** @param {TraceEvent} event */
 function passes({ kind, key, lane, arrow }) {
   if (kind === "scenario") return true;

@@ -15,7 +15,7 @@ interface Trace {
   requests: TraceRequest[];
   nodes: TraceNode[];
   keys: TraceKey[];
-  barriers: Track<{ from: number; to: number; holds: boolean }[]>;
+  barriers: Track<Barrier[]>;
   ring: Track<Ring>;
   findings: [Moment, string][];
   failure: string | null;
@@ -69,6 +69,12 @@ interface TraceKey {
 interface Replica {
   versions: { value: string; stamp: string; request: number | null }[];
   remark: string;
+}
+
+interface Barrier {
+  from: number;
+  to: number;
+  holds: boolean;
 }
 
 interface Ring {
