@@ -52,7 +52,7 @@ def from_another_origin(page: Page, site: str) -> None:
     assert not page.evaluate("window.hasRun")
     assert fetch(f"http://{HTTP}/v1/kv/k") == "mine"
     page.get_by_role("link").click()
-    expect(page.locator("#ready")).to_have_text("ready")
+    expect(page.locator("#ready")).to_have_text("n1 is ready")
 
 
 def under_other_names(page: Page) -> None:
@@ -60,7 +60,7 @@ def under_other_names(page: Page) -> None:
     expect(page.get_by_role("alert")).to_contain_text("cluster.http_hosts")
     assert page.evaluate("fetch('/v1/kv').then((it) => it.status)") == 403
     page.goto(f"http://kv.test:{PORT}/")
-    expect(page.locator("#ready")).to_have_text("ready")
+    expect(page.locator("#ready")).to_have_text("n1 is ready")
 
 
 def as_a_stored_page(page: Page) -> None:

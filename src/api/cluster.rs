@@ -179,6 +179,10 @@ pub struct NodeInfo {
     /// With its status. A release before 0.5.0 sends none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time: Option<NodeTime>,
+    /// With its status. A release before 0.5.0 sends none.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub condition: Option<crate::internal::condition::Condition>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -209,6 +213,7 @@ impl NodeInfo {
             rebalance: None,
             hides_placement: false,
             time: None,
+            condition: None,
         }
     }
 }

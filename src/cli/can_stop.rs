@@ -1,15 +1,14 @@
 //! `quorate cluster can-stop`: whether every range keeps its quorum without some nodes.
 
 use super::access::{ClusterArgs, node_id};
-use super::relocate::member;
+use super::availability::{intents, newest};
 use super::{FAILED, print_result};
 use anyhow::Context;
 use quorate_api::Level;
-use quorate_api::factor::Factor;
 use quorate_api::spread::Spread;
 use quorate_client::{Client, ClientError, Description, Descriptions, Options};
 use quorate_strategies::partitioning::Placement;
-use quorate_strategies::{Member, NodeId, Topology};
+use quorate_strategies::{NodeId, Topology};
 use quorate_wire::MemberStatus;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,7 +30,7 @@ pub struct Args {
 pub fn run(Args { nodes, access }: Args) -> anyhow::Result<ExitCode> {
     let options = Options { awaits_sessions: false, ..Options::default() };
     let all = access.with_options(options, async |client: &Client| client.describe_all().await)?;
-    let view = view(&all).context("no member answers")?;
+    let view = newest(&all).context("no member answers")?;
     let members = Vec::from_iter(view.status.members.iter().map(|it| NodeId(it.id)));
     if let Some(id) = nodes.iter().find(|id| !members.contains(id)) {
         anyhow::bail!("{id} is not a member; members: {}", names(&members));
@@ -93,12 +92,6 @@ fn own_warnings(all: &Descriptions, nodes: &[NodeId]) -> impl Iterator<Item = St
     })
 }
 
-/// The newest state, from the side of a partition that hears most members.
-fn view(all: &Descriptions) -> Option<&Description> {
-    let heard = |it: &Description| it.status.members.iter().filter(|it| it.verdict == "up").count();
-    answers(all).max_by_key(|it| (it.position(), heard(it)))
-}
-
 /// The members that no quorum should count on, and why.
 fn unusable(all: &Descriptions, view: &Description) -> BTreeMap<NodeId, String> {
     let why = |member: &MemberStatus| {
@@ -140,22 +133,10 @@ fn default_levels(all: &Descriptions, view: &Description) -> Vec<Level> {
 
 /// The owners before and after the present change. Meanwhile a request needs a quorum of both.
 fn placements(view: &Description) -> anyhow::Result<[(Placement, Topology); 2]> {
-    let status = &view.status;
-    let chosen = super::plan::partitioning(status).map_err(anyhow::Error::msg)?;
-    let [now, then] = super::plan::states(&view.hello).map_err(anyhow::Error::msg)?;
-    let before = view.hello.factor().unwrap_or(Factor::Total(status.replicas as usize));
-    let after = view.hello.agreement.as_ref().and_then(|it| it.next_factor.clone());
-    let without = |not| status.members.iter().filter(move |it| it.change != not).map(member);
-    let relocated = view.hello.node.iter().flat_map(|it| &it.relocated);
-    let moved = |old: Member| relocated.clone().find(|it| it.id == old.id).cloned().unwrap_or(old);
-    let sides = [
-        (without("joining").collect(), &before, now),
-        (without("leaving").map(moved).collect(), after.as_ref().unwrap_or(&before), then),
-    ];
-    Ok(sides.map(|(members, factor, state)| {
-        let (partitioner, topology) = (chosen.build(), Topology::new(status.epoch, members));
-        let by_data = state.by_data(&*partitioner, &topology, factor);
-        (by_data(&state.place(&*partitioner, &topology, factor)), topology)
+    let (partitioner, intents) = intents(view).map_err(anyhow::Error::msg)?;
+    Ok(intents.map(|(topology, factor, state)| {
+        let by_data = state.by_data(&*partitioner, &topology, &factor);
+        (by_data(&state.place(&*partitioner, &topology, &factor)), topology)
     }))
 }
 
@@ -185,6 +166,7 @@ fn share_without(
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
+    use quorate_api::factor::Factor;
     use quorate_strategies::{Choice, Partitioning};
 
     #[test]

@@ -29,6 +29,7 @@
 
 mod access;
 mod agent;
+mod availability;
 mod breaches;
 mod can_stop;
 mod certs;

@@ -1,4 +1,4 @@
-//! `quorate status`: the cluster as one of its nodes sees it, and the state of every node.
+//! `quorate status`: which requests work, the cluster as one node sees it, and each node's state.
 
 use super::access::{ClusterArgs, node_id};
 use super::text::TextTable;
@@ -6,13 +6,14 @@ use super::{COULD_NOT_RUN, FAILED, print_result, say};
 use quorate_api::cluster::{CLUSTER_STATE, FEATURES, Features, InactiveFeature};
 use quorate_api::jobs::Progress;
 use quorate_client::{Client, ClientError, Descriptions, Options};
+use quorate_protocol::availability::Availability;
 use quorate_strategies::NodeId;
 use quorate_strategies::internal::unmarked;
 use quorate_wire::{HotKey, MemberStatus, StatusReply};
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
-/// Show the members, their states, and what each owns
+/// Show which reads and writes work, the members, their states, and what each owns
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Show this node's view of the cluster [default: the first address in --cluster]
@@ -76,6 +77,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { node, access } = args;
     let options = Options { awaits_sessions: false, ..Options::default() };
     let all = access.with_options(options, async |client: &Client| client.describe_all().await)?;
+    let availability = super::availability::assess(&all);
     let (activation, answers) = (Activation::of(&all), all.into_statuses());
     let Some(view) = view(&answers, node, &access) else {
         let (code, why) = no_reply(&answers, node);
@@ -84,10 +86,20 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     print_result(
         access.json,
-        || as_json(view, &answers, &activation),
-        || as_text(view, &answers, &activation),
+        || as_json(view, &answers, &activation, availability.as_ref().ok()),
+        || headline(&availability) + &as_text(view, &answers, &activation),
     )?;
     Ok(ExitCode::SUCCESS)
+}
+
+fn headline(availability: &Result<Availability, String>) -> String {
+    match availability {
+        Ok(Availability { summary, details, .. }) => {
+            let details: String = details.iter().flat_map(|it| ["  ", it, "\n"]).collect();
+            format!("{summary}\n{details}\n")
+        }
+        Err(why) => format!("Only the status page can tell which requests work: {why}\n\n"),
+    }
 }
 
 /// The exit code and the message if the asked node does not reply.
@@ -295,7 +307,12 @@ pub(super) fn plain(strategy: &str) -> String {
     strategy.replace('"', "").replace(':', ": ").replace(',', ", ")
 }
 
-fn as_json(view: &StatusReply, answers: &Answers, activation: &Activation) -> Value {
+fn as_json(
+    view: &StatusReply,
+    answers: &Answers,
+    activation: &Activation,
+    availability: Option<&Availability>,
+) -> Value {
     let members = view.members.iter().map(|member| {
         let own = own(answers, member.id);
         let jobs = activation.jobs.iter().filter(|it| it.0.0 == member.id).map(|it| &it.1);
@@ -324,6 +341,7 @@ fn as_json(view: &StatusReply, answers: &Answers, activation: &Activation) -> Va
     });
     let inactive = activation.inactive.iter().map(|it| (&it.feature, json!(it.waits_for())));
     json!({
+        "availability": availability,
         "as_seen_by": view.id,
         "cluster_id": activation.cluster_id.unwrap_or(view.fingerprint).to_string(),
         "features": activation.active,

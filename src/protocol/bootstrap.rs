@@ -345,9 +345,17 @@ impl Bootstrap {
 
     /// Whether [`Self::lacks`] may hold for some key.
     pub fn lacks_any(&self) -> bool {
-        let mut owned = self.ranges.iter().filter(|it| it.owners.before.contains(&self.own));
-        let lacks_all = !self.epoch_check.is_passed() || self.is_old;
-        self.is_new && (lacks_all || owned.any(|it| !self.is_complete(it)))
+        self.lacks_all() || self.lacking().next().is_some()
+    }
+
+    pub fn lacks_all(&self) -> bool {
+        self.is_new && (!self.epoch_check.is_passed() || self.is_old)
+    }
+
+    /// The owners of each of its ranges that it has yet to read.
+    pub fn lacking(&self) -> impl Iterator<Item = &BTreeSet<NodeId>> {
+        let owned = self.ranges.iter().filter(|it| it.owners.before.contains(&self.own));
+        owned.filter(|it| self.is_new && !self.is_complete(it)).map(|it| &it.owners.before)
     }
 
     /// How far the slowest source is that answers.

@@ -228,6 +228,13 @@ impl Keyspaces {
             .chain(declared.map(Some))
     }
 
+    /// The keyspaces whose reads or writes [`Self::admit`] refuses.
+    pub fn held(&self, is_read: bool) -> impl Iterator<Item = &Keyspace> {
+        let coming = self.fence.iter().map(|it| &it.keyspace).chain(&self.declared);
+        let all = self.active.iter().map(|it| &it.0).chain(coming);
+        all.filter(move |it| self.admit(it.prefix.as_bytes(), is_read).is_err())
+    }
+
     /// Refuses a client's write while it is undecided which keyspace its key belongs to. A read is
     /// refused only once it is certain that the values go.
     #[inline]

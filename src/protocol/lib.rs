@@ -66,6 +66,8 @@
 
 mod acceptor;
 mod audit;
+#[doc(hidden)]
+pub mod availability;
 mod blocks;
 mod bootstrap;
 mod branch;

@@ -315,7 +315,7 @@ impl Routing {
     }
 
     /// The placement after the present move, if there is one.
-    fn coming(&self) -> &Arc<Placement> {
+    pub(super) fn coming(&self) -> &Arc<Placement> {
         self.next.as_ref().unwrap_or(&self.placement)
     }
 
@@ -558,7 +558,7 @@ impl Routing {
 }
 
 /// The ranges into which two placements divide the tokens together, with the owners in each.
-fn overlaps<'a>(
+pub(super) fn overlaps<'a>(
     old: &'a Placement,
     new: &'a Placement,
 ) -> impl Iterator<Item = (TokenRange, &'a [NodeId], &'a [NodeId])> {

@@ -186,12 +186,9 @@ impl<'a> StepContext<'a> {
             let members = self.settings.topology.members.iter();
             let members =
                 members.filter(|it| named.is_empty() || named.contains_key(&it.data_center));
-            self.membership.stand_in(
-                &mut owners,
-                members.map(|it| it.id),
-                &self.routing.locations,
-                self.routing.spread(key),
-            );
+            let alive = members.map(|it| it.id).filter(|id| self.membership.health(*id).is_alive());
+            let absent = owners.all().minus(self.membership.alive(&owners));
+            self.routing.locations.stand_in(&mut owners, absent, alive, self.routing.spread(key));
         }
         owners
     }

@@ -9,7 +9,7 @@ pub(crate) struct Tokens {
     runs: Vec<(TokenRange, u128)>,
 }
 
-fn width(range: TokenRange) -> u128 {
+pub(crate) fn width(range: TokenRange) -> u128 {
     u128::from(range.end.0 - range.start.0) + 1
 }
 

@@ -285,6 +285,7 @@ impl GrpcPort {
                         info.awaits_admission = report.awaits_admission;
                         info.rebalance.clone_from(&report.rebalance);
                         info.is_rebuilding = report.node.has_empty_disk;
+                        info.condition = Some(crate::availability::condition(&self.node, &report));
                         let grace_ms = self.node.config.cluster.timing.grace_ms();
                         info.time = Some(quorate_api::cluster::NodeTime {
                             wall_us: report.wall_us,

@@ -114,7 +114,8 @@ pub enum Inbound {
 pub struct Report {
     pub node: Status,
     pub members: ClusterState,
-    pub placement: Arc<quorate_strategies::partitioning::Placement>,
+    pub layout: quorate_protocol::availability::Layout,
+    pub condition: quorate_api::internal::condition::Condition,
     pub agreement: Option<Agreement>,
     pub inactive_features: Vec<InactiveFeature>,
     /// Why most members cannot link to this node.

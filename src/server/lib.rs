@@ -49,6 +49,7 @@ mod access;
 mod admission;
 mod advice;
 mod assembly;
+mod availability;
 mod budget;
 mod calls;
 mod checkpoint;

@@ -3,6 +3,7 @@
 
 mod aging;
 mod atomics;
+mod availability;
 mod bad_days;
 mod blocks;
 mod centers;

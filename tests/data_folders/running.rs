@@ -12,6 +12,11 @@ fn a_node_whose_log_is_removed_acknowledges_nothing_more_and_keeps_what_it_had()
     assert_ne!(cluster.request(1, "PUT", "/v1/kv/later", &[], b"v").status, 200);
     cluster.wait_for(1, "/health/ready", 503);
     assert!(ok(&cluster, "status").contains(".wal: it was removed or replaced"));
+    until("writes are said to fail", || {
+        let said =
+            "Writes at level `quorum` fail, but reads work at level `quorum`: n1 cannot write";
+        ok(&cluster, "status").starts_with(said)
+    });
     ok(&cluster, "backup rescue");
     assert_eq!(parse(&ok(&cluster, "export --from rescue")), keys);
     stop(&mut cluster, 1);

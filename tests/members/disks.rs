@@ -97,6 +97,13 @@ fn a_loss_is_reported_until_it_is_acknowledged() {
     }
     let locks = Vec::from_iter(keys("lock").map(|key| status(&cluster, 4, "GET", &key, "")));
     assert!(locks.contains(&503) && locks.contains(&200), "{locks:?}");
+    common::until("the page and the command say that some linearizable keys fail", || {
+        let activity = cluster.request(5, "GET", "/v1/activity", &[], b"").json();
+        let summary = activity["availability"]["summary"].as_str().unwrap();
+        summary.starts_with("Reads and writes at level `quorum` fail in keyspace")
+            && summary.contains("% of the keys, but the others work")
+            && run(&cluster, "status").1.starts_with(summary)
+    });
     assert!(keys("user").all(|key| status(&cluster, 4, "GET", &key, "") == 200));
     let folder = cluster.data_path(1).with_file_name("backup");
     let said = must(&cluster, &format!("backup {}", folder.display()));

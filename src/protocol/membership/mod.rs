@@ -467,41 +467,6 @@ impl Membership {
         alive
     }
 
-    /// Lets other members that are alive stand in for owners that are not. All coordinators that
-    /// see the same members alive choose the same ones. `spread` differs between keys, so that the
-    /// work of one owner is not that of one stand-in. Each comes from the owner's data centre if
-    /// possible, and there from a rack that has no other copy.
-    pub fn stand_in(
-        &self,
-        owners: &mut Owners,
-        ids: impl Iterator<Item = NodeId>,
-        locations: &crate::locations::Locations,
-        spread: usize,
-    ) {
-        let absent = owners.all().minus(self.alive(owners));
-        if absent.is_empty() {
-            return;
-        }
-        let can_help = |id: &NodeId| owners.position(*id).is_none() && self.health(*id).is_alive();
-        let mut helpers: Vec<NodeId> = ids.filter(can_help).collect();
-        let first = spread.checked_rem(helpers.len()).unwrap_or(0);
-        helpers.rotate_left(first);
-        for position in absent.positions() {
-            let holders = owners.all().minus(absent).union(owners.stand_ins());
-            let shares =
-                |id| holders.positions().any(|at| locations.share_a_rack(id, owners.at(at)));
-            let near = helpers.iter().enumerate();
-            let near = near.filter(|(_, id)| locations.are_together(**id, owners.at(position)));
-            if let Some((near, _)) = near.min_by_key(|(_, id)| shares(**id)) {
-                owners.replace(position, helpers.remove(near));
-            }
-        }
-        for (position, far) in absent.minus(owners.stand_ins()).positions().zip(helpers) {
-            owners.replace(position, far);
-            owners.sites.iter_mut().for_each(|sites| _ = sites.strays.insert(position));
-        }
-    }
-
     /// When the `Judge` timer should fire next.
     pub fn judge_due_us(&self) -> u64 {
         self.judge_due_us

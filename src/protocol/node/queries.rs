@@ -1,14 +1,20 @@
 //! What the shell can ask a node between two steps.
 
+use crate::availability::{Layout, Side};
 use crate::topology::{ClusterState, EpochState};
-use crate::{Counters, Health, InFlight, Node, Now, Status, storage};
+use crate::{Counters, Health, InFlight, Node, Now, Space, Status, storage};
 use bytes::Bytes;
 use quorate_api::cluster::{Agreement, Hello, InactiveFeature, NodeInfo, SharedSettings};
 use quorate_api::guarantees::Guarantees;
+use quorate_api::internal::condition::Condition;
 use quorate_api::{Header, Message, Request, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Resolver;
+use std::collections::BTreeSet;
 use std::sync::Arc;
+
+/// A node that lacks more sets of owners says that it lacks all, so that its status stays small.
+const LACKING_MAX: usize = 256;
 
 impl Node {
     /// How long a client waits for its reply.
@@ -176,6 +182,47 @@ impl Node {
     /// blame the node for ranges that have lost their quorum, as long as it can serve others.
     pub fn why_not_serving(&self) -> Option<&'static str> {
         self.view().why_not_serving()
+    }
+
+    /// What keeps this node from doing its part in requests.
+    #[doc(hidden)]
+    pub fn condition(&self) -> Condition {
+        let (view, bootstrap) = (self.view(), self.intake.bootstrap());
+        let lacking = bootstrap.into_iter().flat_map(|it| it.lacking());
+        let lacks = BTreeSet::from_iter(lacking.take(LACKING_MAX + 1).cloned());
+        let held = |is_read| self.keyspaces.held(is_read).map(|it| it.name.clone()).collect();
+        Condition {
+            is_closed: view.refusal().is_some(),
+            is_outdated: view.outdated().is_some(),
+            is_ahead: view.is_ahead,
+            is_full: self.replica.space != Space::Enough,
+            is_read_only: self.replica.read_only,
+            lacks_all: lacks.len() > LACKING_MAX || bootstrap.is_some_and(|it| it.lacks_all()),
+            lacks,
+            held_reads: held(true),
+            held_writes: held(false),
+            is_unclear: false,
+        }
+    }
+
+    /// Who owns what in this epoch, and by which rules.
+    #[doc(hidden)]
+    pub fn layout(&self) -> Layout {
+        let (settings, factor) = (&self.settings, self.settings.replication.factor());
+        let after = settings.next.as_ref().map(|next| Side {
+            members: next.members.clone(),
+            factor: settings.replication.next_factor.as_ref().unwrap_or(&factor).clone(),
+            placement: Arc::clone(self.routing.coming()),
+        });
+        let members = settings.topology.members.clone();
+        Layout {
+            before: Side { members, factor, placement: self.placement() },
+            after,
+            is_ordered: self.routing.partitioner().is_ordered(),
+            keyspaces: self.shared_settings().all_keyspaces(),
+            conflict: Some(settings.conflict.clone()),
+            loss: self.epochs.loss().cloned(),
+        }
     }
 
     /// A later incarnation of this node that a peer has heard. The next one must be above it.

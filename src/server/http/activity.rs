@@ -1,21 +1,24 @@
-//! `GET /v1/activity`: the hot keys, the slow requests and the warnings of all members.
+//! `GET /v1/activity`: what takes the answers of all members. That is which requests work, who has
+//! missed writes, and the problems, warnings, hot keys and slow requests.
 
 use super::Problem;
 use super::value::Key;
+use crate::availability::{condition, witness};
 use crate::calls::Call;
 use crate::handle::NodeHandle;
-use crate::{forward, losses};
+use crate::{forward, join, losses};
 use axum::extract::{Extension, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt;
-use quorate_api::cluster::Hello;
+use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::trace::{Trace, Tracing};
 use quorate_protocol::MemberStatus;
 use quorate_wire::internal::Question;
 use quorate_wire::{Ask, HotKey, StatusReply, Told};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// So many members are asked at a time.
@@ -29,29 +32,45 @@ pub async fn get(
 ) -> Result<Response, Problem> {
     let (caller, report) = (call.caller()?, node.report().await.ok_or_else(Problem::stopping)?);
     call.waits_for_the_node();
-    let warnings =
-        Vec::from_iter(losses::warning(&report).into_iter().chain(report.warnings.clone()));
-    let own = (node.status(&report).await, node.slow_requests().await, warnings);
+    let mut own = join::own_info(&node.config);
+    own.warnings = losses::warning(&report).into_iter().chain(report.warnings.clone()).collect();
+    own.slow_requests = node.slow_requests().await;
+    own.condition = Some(condition(&node, &report));
+    let own = (node.status(&report).await, own);
     let peers = Vec::from_iter(report.node.members.iter().filter(|it| it.id != report.node.id));
     let asked = Vec::from_iter(peers.iter().map(|member| ask(&node, member)));
     let answers: Vec<_> = futures_util::stream::iter(asked).buffered(AT_ONCE).collect().await;
+    let absent = peers.iter().zip(&answers).filter(|it| it.1.is_none()).map(|it| *it.0);
+    let unreachable = Vec::from_iter(absent.clone().map(|it| it.id));
+    let silent = BTreeSet::from_iter(absent.filter(|it| it.health.is_alive()).map(|it| it.id));
+    let answers = Vec::from_iter([own].into_iter().chain(answers.into_iter().flatten()));
+    let witnesses = Vec::from_iter(answers.iter().map(|(status, info)| witness(status, info)));
+    let layout = report.layout.clone();
+    // This takes long with many ranges.
+    let assessed = tokio::task::spawn_blocking(move || layout.assess(&witnesses, &silent));
+    let availability = assessed.await.map_err(|_| Problem::stopping())?;
     call.waits_for_the_client();
-    let silent = peers.iter().zip(&answers).filter(|it| it.1.is_none()).map(|it| it.0.id);
-    let (silent, mut hot, mut slow) = (Vec::from_iter(silent), Vec::new(), Vec::new());
-    let mut warnings = Vec::new();
-    for (status, traces, own) in [own].into_iter().chain(answers.into_iter().flatten()) {
-        warnings.extend(own.iter().map(|it| format!("n{} {it}", status.id)));
+    let (mut behind, mut hot, mut slow) = (BTreeSet::new(), Vec::new(), Vec::new());
+    let (mut problems, mut warnings) = (Vec::new(), Vec::new());
+    for (status, info) in answers {
+        let of_node = |text: &String| format!("n{} {text}", status.id);
+        problems.extend(Some(&status.problem).filter(|it| !it.is_empty()).map(of_node));
+        warnings.extend(info.warnings.iter().map(of_node));
+        behind.extend(status.behind.iter().copied());
         hot.extend(hot_keys(&caller.redact(status)));
-        slow.extend(traces);
+        slow.extend(info.slow_requests);
     }
     slow.sort_by_key(|it| Reverse(it.ended_us));
     slow.truncate(SLOW_REQUESTS);
     caller.redact_traces(&mut slow);
     let slow = Value::from_iter(slow.iter().map(Trace::to_json));
     let body = json!({
+        "availability": availability,
+        "behind": behind,
         "hot_keys": hot,
+        "problems": problems,
         "slow_requests": slow,
-        "unreachable": silent,
+        "unreachable": unreachable,
         "warnings": warnings,
     });
     let body = node.bodies.keep(body.to_string().into())?;
@@ -59,10 +78,7 @@ pub async fn get(
 }
 
 /// None: it does not answer.
-async fn ask(
-    node: &NodeHandle,
-    member: &MemberStatus,
-) -> Option<(StatusReply, Vec<Trace>, Vec<String>)> {
+async fn ask(node: &NodeHandle, member: &MemberStatus) -> Option<(StatusReply, NodeInfo)> {
     let mut hello = Hello::new(None);
     hello.tracing = Tracing::All;
     let to = member.health.is_alive().then_some((member.id, &member.grpc[..]))?;
@@ -70,11 +86,7 @@ async fn ask(
         .await
         .ok()?
     {
-        (Told::Status(status), hello) if status.id == member.id.0 => {
-            let (traces, warnings) =
-                hello.node.map(|it| (it.slow_requests, it.warnings)).unwrap_or_default();
-            Some((status, traces, warnings))
-        }
+        (Told::Status(status), hello) if status.id == member.id.0 => Some((status, *hello.node?)),
         _ => None,
     }
 }

@@ -253,7 +253,9 @@ async fn status(
     Extension(call): Extension<Arc<Call>>,
 ) -> Result<Response, Problem> {
     let report = node.report().await.ok_or_else(Problem::stopping)?;
-    Ok(response::status(&call.caller()?.redact(node.status(&report).await), &report))
+    let status = call.caller()?.redact(node.status(&report).await);
+    let why_not = node.why_not_ready().or(crate::factor::why_no_local_level(&node, &report));
+    Ok(response::status(&status, &report, why_not))
 }
 
 async fn unknown_path(uri: axum::http::Uri) -> Problem {

@@ -387,7 +387,7 @@ paths:
   /v1/activity:
     get:
       operationId: getActivity
-      summary: List the hot keys and the latest slow requests of all members
+      summary: Ask all members which requests work, and for their hot keys and slow requests
       responses:
         "200":
           description: Keys that the caller may not read are left out.
@@ -397,6 +397,15 @@ paths:
                 type: object
                 required: [hot_keys, slow_requests, unreachable]
                 properties:
+                  availability:
+                    type: object
+                    required: [state, summary, details]
+                    properties:
+                      state: {type: string, enum: [ok, degraded, failing]}
+                      summary: {type: string, description: For people; the text may change.}
+                      details: {type: array, items: {type: string}}
+                  behind: *ids
+                  problems: {type: array, items: {type: string}}
                   hot_keys: &hot_keys {type: array, items: {$ref: "#/components/schemas/HotKey"}}
                   slow_requests: {type: array, items: {$ref: "#/components/schemas/Trace"}}
                   unreachable: *ids
@@ -654,6 +663,7 @@ components:
         incarnation: *count
         epoch: *count
         ready: {type: boolean}
+        why_not_ready: {type: [string, "null"]}
         version: {type: string}
         cluster_id: *decimal
         features: *strings

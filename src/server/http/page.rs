@@ -32,7 +32,7 @@ pub async fn ring(
     Extension(call): Extension<Arc<Call>>,
 ) -> Result<Json<Value>, Problem> {
     let (caller, report) = (call.caller()?, node.report().await.ok_or_else(Problem::stopping)?);
-    let mut placement = report.placement;
+    let mut placement = report.layout.before.placement;
     if report.agreement.is_some_and(|it| caller.must_not_see_tokens(&it)) {
         let owners = placement.ranges().map(|it| it.1.to_vec());
         placement = Placement::of_slots(&Vec::from_iter(owners)).into();

@@ -111,7 +111,11 @@ fn content_type(payload: &Payload) -> HeaderValue {
 }
 
 /// The same content as gRPC's Status, as JSON.
-pub fn status(status: &StatusReply, report: &crate::inbox::Report) -> Response {
+pub fn status(
+    status: &StatusReply,
+    report: &crate::inbox::Report,
+    why_not_ready: Option<&str>,
+) -> Response {
     let agreement = report.agreement.as_ref();
     let inactive = report.inactive_features.iter().map(|it| (&it.feature, json!(it.waits_for())));
     // These fields of the reply contain JSON as text.
@@ -122,6 +126,7 @@ pub fn status(status: &StatusReply, report: &crate::inbox::Report) -> Response {
         "incarnation": status.incarnation,
         "epoch": status.epoch,
         "ready": status.ready,
+        "why_not_ready": why_not_ready,
         "version": status.version,
         "cluster_id": agreement.map_or(status.fingerprint, |it| it.id).to_string(),
         "features": agreement.map(|it| it.features.clone()).unwrap_or_default(),
