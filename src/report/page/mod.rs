@@ -177,7 +177,7 @@ mod tests {
                 trial.cell.labels.insert("network.delay".into(), delay.into());
             }
         });
-        assert!(text.contains("s, 9ms</td>") && text.contains("s, 1ms</td>"));
+        assert!(text.contains("s, delay 9ms</td>") && text.contains("s, delay 1ms</td>"));
     }
 
     #[test]

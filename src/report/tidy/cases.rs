@@ -28,10 +28,7 @@ pub(crate) fn aliases(run: &RunRecord) -> Aliases {
     let levels = Vec::from_iter(named.flat_map(|it| it.levels.iter().flatten()));
     for (old, new) in renames.filter_map(|(old, new)| Some((old, new.as_str()?))) {
         // A bare number could be the value of any setting.
-        let own = levels.iter().find(|it| match it.number {
-            Some(_) => it.label == *old,
-            None => it.is_called(old),
-        });
+        let own = levels.iter().find(|it| it.is_called(old) && old.parse::<f64>().is_err());
         let is_free = !new.is_empty()
             && levels.iter().all(|it| it.label != new)
             && all.values().all(|it: &String| it != new);

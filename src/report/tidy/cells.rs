@@ -212,12 +212,16 @@ impl Names {
 /// Their values are names that the user chose.
 pub(super) const NAMED_AXES: [&str; 3] = ["faults", "binary", "cluster"];
 
-/// A value that says nothing by itself comes with the last part of its name: `loss 0.05`.
+/// A value that says nothing by itself comes with the last part of its name: `loss 0.05`,
+/// `delay 2ms`.
 pub(crate) fn labelled(label: &str, value: &str) -> String {
     let name = label.rsplit('.').next().unwrap_or(label);
     let is_number = value.parse::<f64>().is_ok() || value.parse::<bool>().is_ok();
     let words = ["none", "all", "needed", "always", "never", "interval"];
-    let is_word = words.contains(&value) && !NAMED_AXES.contains(&label);
+    let is_distribution =
+        value.ends_with(')') && value.split_once('(').is_some_and(|it| !it.0.contains(' '));
+    let is_word = (words.contains(&value) || is_distribution || super::amount(value).is_some())
+        && !NAMED_AXES.contains(&label);
     match (name, value) {
         ("linearizable", "[]") => "plain keys".to_string(),
         ("faults", "none") => "no faults".to_string(),
