@@ -73,7 +73,7 @@ fn a_retry_storm_outlasts_its_trigger_unless_retries_have_a_budget() {
     let (trials, printed) = run(storm, &["matrix.backend=[simulation]"]);
     let said = Vec::from_iter(printed.split_whitespace()).join(" ");
     assert!(said.contains("ties for the highest throughput from 16 to 20 s"), "{said}");
-    assert!(said.contains("fixed: failed operations 99 % from 16 to 20 s"), "{said}");
+    assert!(said.contains("Fixed pause: failed operations 99 % from 16 to 20 s"), "{said}");
     for trial in &trials {
         let recovers = ["none", "budget"].contains(&trial.cell.labels["load.retry"].as_str());
         assert_near(goodput(trial, 1.0..4.0), 250.0, 30.0);
