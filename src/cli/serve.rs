@@ -137,7 +137,12 @@ pub(super) fn run_node(
     serve(Sources::from_file(file), log_json, start)
 }
 
-fn serve(mut sources: Sources, log_json: bool, start: StartOptions) -> anyhow::Result<ExitCode> {
+fn serve(
+    mut sources: Sources,
+    log_json: bool,
+    mut start: StartOptions,
+) -> anyhow::Result<ExitCode> {
+    start.file.clone_from(&sources.file);
     sources.machine_bytes = quorate_platform::memory_bytes();
     let config = sources.load_setup()?;
     let log = log::start(log::filter(config.cluster.log.as_deref())?, log_json);

@@ -340,6 +340,9 @@ async fn try_change(
                     ),
                 ));
             }
+            if members.addresses.len() == 1 {
+                rule_out_founding(node)?;
+            }
             call_back(node.security.connector(), new.0.id, &new.1.grpc, turn).await?;
             change.join.push(new);
             change.leave.extend(leaving);
@@ -357,6 +360,19 @@ async fn try_change(
     let report = node.report().await.ok_or_else(stopping)?;
     let state = EpochState::new(report.members, report.agreement).encode();
     Ok(MembersReply { state, fingerprint: node.shared.fingerprint() })
+}
+
+/// A single node needs nobody to found its cluster again, so it takes no member while it could.
+fn rule_out_founding(node: &NodeHandle) -> Result<(), Status> {
+    node.shared.founder.mark().map_err(|why| {
+        let (own, id) = (node.shared.id(), node.shared.hello().cluster_id());
+        let id = id.unwrap_or(node.shared.fingerprint());
+        Status::invalid_argument(format!(
+            "{own} would found a second cluster if it ever started without its data folder, and \
+             cannot keep a mark against that ({why}). Restart {own} with `--set cluster_id={id}`, \
+             keep that setting, and start the new node again"
+        ))
+    })
 }
 
 /// What a node says on its port until it has joined.

@@ -61,6 +61,7 @@ mod driver;
 mod factor;
 mod faults;
 mod forward;
+mod founded;
 mod founding;
 mod grpc;
 mod grpc_port;

@@ -17,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 
 /// Published by the driver, read by everyone.
 pub struct Shared {
+    pub founder: crate::founded::Founder,
     id: NodeId,
     /// Tells the nodes of this cluster from those of others.
     fingerprint: AtomicU64,
@@ -39,6 +40,7 @@ pub struct Shared {
 impl Shared {
     pub fn new(id: NodeId, fingerprint: u64, faults: Option<Arc<Faults>>) -> Self {
         Shared {
+            founder: Default::default(),
             id,
             fingerprint: fingerprint.into(),
             listens_until: OnceLock::new(),
@@ -148,6 +150,10 @@ impl Shared {
 
     pub fn is_stopping(&self) -> bool {
         self.stopping.load(Ordering::Acquire)
+    }
+
+    pub fn of(self, founder: crate::founded::Founder) -> Self {
+        Shared { founder, ..self }
     }
 
     pub fn id(&self) -> NodeId {

@@ -8,6 +8,7 @@ use super::budget::Memory;
 use super::clients::IoThreads;
 use super::clocks::wall_us;
 use super::driver::{Driver, State};
+use super::founded::Founder;
 use super::grpc::{ClientService, bounds};
 use super::grpc_port::GrpcPort;
 use super::handle::NodeHandle;
@@ -42,6 +43,7 @@ use quorate_wire::scans_server::ScansServer;
 use quorate_wire::store_server::StoreServer;
 use std::future::Future;
 use std::io;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
@@ -128,7 +130,7 @@ pub struct UnderTest {
 }
 
 /// What the program that starts a node knows about this start.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct StartOptions {
     pub test: UnderTest,
@@ -137,11 +139,13 @@ pub struct StartOptions {
     pub at_once: bool,
     /// With an empty data folder, found the cluster without looking for an existing one.
     pub new_cluster: bool,
+    /// The node file. Beside it, a founder marks that its cluster exists.
+    pub file: Option<PathBuf>,
 }
 
 impl From<UnderTest> for StartOptions {
     fn from(test: UnderTest) -> Self {
-        StartOptions { test, at_once: test.first_start, new_cluster: test.first_start }
+        StartOptions { test, at_once: test.first_start, new_cluster: test.first_start, file: None }
     }
 }
 
@@ -186,6 +190,10 @@ pub fn run_setup(
         return Err(SecurityError::at("`security`", "loaded from another configuration").into());
     }
     config.extras.apply_profile(&mut config.base);
+    let founder = Founder::of(&config, options.file.as_deref(), options.new_cluster);
+    if founder.is_marked() {
+        config.extras.found = Found::Never;
+    }
     for it in config.warnings() {
         tracing::warn!("`{}` is {}; recommended: {}", it.field, it.found, it.allowed);
     }
@@ -204,7 +212,7 @@ pub fn run_setup(
         tokio::spawn(super::security::watch(Arc::clone(&security)));
         // A node that joins may have to wait for the others.
         let running = tokio::select! {
-            running = Running::start(config, options, security) => running?,
+            running = Running::start(config, (options, founder), security) => running?,
             () = &mut stop => return Ok(()),
         };
         running.until(stop).await
@@ -361,7 +369,7 @@ fn log_addresses(config: &NodeConfig) {
 impl Running {
     async fn start(
         config: NodeSetup,
-        StartOptions { test, at_once, new_cluster }: StartOptions,
+        (StartOptions { test, at_once, new_cluster, .. }, founder): (StartOptions, Founder),
         security: Arc<Security>,
     ) -> Result<Running, ServeError> {
         if !at_once {
@@ -391,7 +399,7 @@ impl Running {
         let (disk, now) = ((&*identity, storage.engine()), clocks.now());
         let (node, effects) = caught(|| assembly::node(&config, disk, settings, data, now))??;
         let fingerprint = assembly::fingerprint(&config, &identity);
-        let shared = Arc::new(Shared::new(config.id, fingerprint, faults.clone()));
+        let shared = Arc::new(Shared::new(config.id, fingerprint, faults.clone()).of(founder));
         let (closing, ended) = (CancellationToken::new(), CancellationToken::new());
         let peers = Peers::new(LinkContext {
             id: config.id,

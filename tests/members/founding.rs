@@ -57,9 +57,15 @@ fn grown(nodes: usize) -> Cluster {
 fn an_emptied_founder_returns_to_its_grown_cluster() {
     let mut cluster = grown(2);
     let id = cluster.agreed_id(1);
-    assert!(must(&cluster, 2, "status").contains(&format!("Add `cluster_id: {id}`")));
+    // Any but a first start leaves the mark, so it waits although no member runs.
+    cluster.kill(1);
+    cluster.restart(1);
+    cluster.kill(2);
     lose_disk(&mut cluster, 1);
     spawn_unaware(&mut cluster, 1);
+    await_problem(&cluster, 1, "waits for a member of its cluster");
+    assert_eq!(cluster.request(1, "PUT", "/v1/kv/k", &[], b"v").status, 503);
+    cluster.spawn(2);
     common::until("a write", || cluster.request(1, "PUT", "/v1/kv/new", &[], b"v").status == 200);
     assert_eq!(cluster.request(2, "GET", "/v1/kv/new?r=own", &[], b"").status, 200);
     assert_eq!(cluster.agreed_id(1), id);

@@ -130,6 +130,14 @@ impl Driver {
         self.peers.set_fingerprint(fingerprint);
         self.link_to(&self.node.cluster_state());
         self.state.losses.log(self.node.agreement().and_then(|it| it.loss.as_ref()));
+        self.mark_founder();
         self.log_warnings();
+    }
+
+    /// If that fails, its status has a warning.
+    pub(super) fn mark_founder(&self) {
+        if self.node.agreement().is_some() && self.node.cluster_state().addresses.len() > 1 {
+            let _ = self.shared.founder.mark();
+        }
     }
 }

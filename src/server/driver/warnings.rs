@@ -4,7 +4,6 @@ use super::Driver;
 use crate::layout::{Layout, fingerprint};
 use crate::racks::missing_racks;
 use quorate_api::guarantees;
-use quorate_config::Found;
 
 /// The default of `limits.stream_kib_per_s` up to 0.3.0.
 const JOINED_KIB_PER_S: u64 = 51_200;
@@ -57,8 +56,10 @@ impl Driver {
         let has_changed =
             || fingerprint(file, Layout::of(file).shared) != self.shared.fingerprint();
         let risk = match listed.count() {
+            _ if members.len() > 1 && self.shared.founder.may_found() => {
+                "could found a second cluster"
+            }
             all if all == members.len() => return None,
-            _ if file.extras.found == Found::Auto => "could found a second cluster",
             1 if has_changed() => "would not recognise its cluster",
             _ => return None,
         };
