@@ -13,7 +13,7 @@ use crate::cli::data::schema::{Kind, Kinds};
 use crate::cli::data::session::{PAGE_KEYS, Session};
 use bytes::Bytes;
 use quorate_api::Failure;
-use quorate_api::keyspace::Keyspace;
+use quorate_api::keyspace::{Keyspace, Purge};
 use quorate_api::scan::{Detail, Scan};
 use quorate_config::RECORD_BYTES;
 use quorate_strategies::conflict::{Record, Resolver, Shown, roll_back, shows_the_same};
@@ -35,6 +35,8 @@ pub struct Restorer {
     /// From then on, the cluster may have forgotten a delete that came after the backup. None: the
     /// backup is of another cluster, or the operator accepts that.
     forgets_at_ms: Option<u64>,
+    /// The drops of keyspaces since the backup, which have left no tombstones.
+    drops: Vec<Purge>,
     /// The keyspaces that this restore creates. They have no records either.
     created: Vec<Keyspace>,
     /// For a dry run of a merge: the deleted linearizable keys, which a get cannot tell from new
@@ -74,6 +76,8 @@ impl Restorer {
                 Ok(())
             })?;
         }
+        let is_later =
+            |it: &&Purge| is_guarded && manifest.revision.is_none_or(|at| at < it.revision);
         Ok(Restorer {
             session: Arc::clone(session),
             kinds: plan.target.kinds(),
@@ -82,6 +86,7 @@ impl Restorer {
             bump: args.bump.clone(),
             is_empty,
             forgets_at_ms: is_guarded.then(|| manifest.started_at_ms.saturating_add(grace_ms)),
+            drops: plan.target.purges.iter().filter(is_later).cloned().collect(),
             created: plan.missing.clone(),
             deleted,
         })
@@ -95,7 +100,7 @@ impl Restorer {
         };
         if self.is_empty || self.kinds.keyspace(name).is_some_and(|it| self.created.contains(it)) {
             let has_value = backup.ends_at_ms().is_none_or(|ms| ms > now_ms());
-            if has_value && self.may_undelete() {
+            if has_value && self.may_undelete(name) {
                 return Ok(Outcome::Undecided);
             }
             self.write(&key, backup).await?;
@@ -105,12 +110,12 @@ impl Restorer {
             Kind::Merged(resolver) if self.overwrite => {
                 self.roll_back(&key, &**resolver, backup).await
             }
-            Kind::Merged(resolver) => self.merge(&key, &**resolver, backup).await,
+            Kind::Merged(resolver) => self.merge(&key, name, &**resolver, backup).await,
             Kind::Linearizable if self.overwrite => self.assign(&key, name, backup).await,
             Kind::Linearizable => self.fill(&key, name, backup).await,
             Kind::Unknown => {
                 let before = key.get().await?.values;
-                if self.may_undelete() && !shows_the_same(&before, &live_values(backup)) {
+                if self.may_undelete(name) && !shows_the_same(&before, &live_values(backup)) {
                     return Ok(Outcome::Undecided);
                 }
                 self.write(&key, backup).await?;
@@ -121,8 +126,9 @@ impl Restorer {
     }
 
     /// Whether a value that the cluster lacks may have been deleted without a trace.
-    fn may_undelete(&self) -> bool {
-        !self.overwrite && self.forgets_at_ms.is_some_and(|ms| ms <= now_ms())
+    fn may_undelete(&self, name: &[u8]) -> bool {
+        let is_forgotten = self.forgets_at_ms.is_some_and(|ms| ms <= now_ms());
+        !self.overwrite && (is_forgotten || self.drops.iter().any(|it| it.covers(name)))
     }
 
     async fn write(&self, key: &Key<'_>, record: &Record) -> Result<(), Failure> {
@@ -132,6 +138,7 @@ impl Restorer {
     async fn merge(
         &self,
         key: &Key<'_>,
+        name: &Bytes,
         resolver: &dyn Resolver,
         backup: &Record,
     ) -> Result<Outcome, Failure> {
@@ -141,14 +148,14 @@ impl Restorer {
             return Ok(Outcome::Unchanged);
         }
         let Some(current) = key.record(&read).await? else {
-            if self.may_undelete() && !wanted.values.is_empty() {
+            if self.may_undelete(name) && !wanted.values.is_empty() {
                 return Ok(Outcome::Undecided);
             }
             self.write(key, backup).await?;
             return Ok(compare(&[], &wanted.values, &wanted.values));
         };
         // After a loss, even the same cluster may have another history of the key.
-        let is_decided = self.forgets_at_ms.is_some() && !self.may_undelete();
+        let is_decided = self.forgets_at_ms.is_some() && !self.may_undelete(name);
         if !is_decided && resolver.folding().is_some_and(|it| !it.can_merge(&current, backup)) {
             return Ok(Outcome::Impossible(FOLDED.to_string()));
         }
@@ -158,7 +165,7 @@ impl Restorer {
         }
         let [before, after] = [&current, &merged].map(|it| resolver.answer(it, now_ms).values);
         // The key may have been written anew after a delete, unless the backup is simply ahead.
-        if self.may_undelete() && merged != *backup && !shows_the_same(&before, &after) {
+        if self.may_undelete(name) && merged != *backup && !shows_the_same(&before, &after) {
             return Ok(Outcome::Undecided);
         }
         if merged != current {
@@ -202,7 +209,7 @@ impl Restorer {
         if !before.is_empty() {
             return Ok(compare(&before, &before, &wanted));
         }
-        if self.may_undelete() && !wanted.is_empty() {
+        if self.may_undelete(name) && !wanted.is_empty() {
             return Ok(Outcome::Undecided);
         }
         let is_taken = match self.dry_run {
