@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the models of the protocol with spin, and that each planted mistake fails.
 # Usage: .ci/models.sh [-DOPERATIONS=2] [-DROUNDS=3] [-DDELETES=1] [-DMISTAKE=NAME]
-#        .ci/models.sh disks [-DEPOCHS=3] [-DROUNDS=2] [-DMISTAKE=NAME]
+#        .ci/models.sh disks [-DEPOCHS=3] [-DROUNDS=2] [-DWIPES=2] [-DIMAGE=0] [-DMISTAKE=NAME]
 # With arguments it runs that one search. Needs a C compiler and 3 GB; MEMORY_MB allows more.
 set -euo pipefail
 models=$(realpath "$(dirname "$0")/../tests/models")
@@ -9,7 +9,8 @@ models=$(realpath "$(dirname "$0")/../tests/models")
 given=$#
 if [ "${1:-}" = disks ]; then
   shift
-  name=disks bounds='EPOCHS=[1-4]|ROUNDS=[1-5]' allowed='-DEPOCHS=1 to 4, -DROUNDS=1 to 5'
+  name=disks bounds='EPOCHS=[1-4]|ROUNDS=[1-5]|WIPES=[0-3]|IMAGE=[0-2]'
+  allowed='-DEPOCHS=1 to 4, -DROUNDS=1 to 5, -DWIPES=0 to 3, -DIMAGE=0 to 2'
 else
   name=register bounds='OPERATIONS=[1-3]|ROUNDS=[1-5]|DELETES=[01]'
   allowed='-DOPERATIONS=1 to 3, -DROUNDS=1 to 5, -DDELETES=0 or 1'
@@ -84,3 +85,9 @@ holds
 for mistake in NO_ADMISSION NO_WAIT OLD_CONSENT NO_RECORD NO_REFUSAL; do
   fails "$mistake"
 done
+image=(-DIMAGE=1 -DEPOCHS=2 -DROUNDS=1 -DWIPES=0)
+holds "${image[@]}"
+fails NO_HOLD "${image[@]}"
+fails NO_SAVE "${image[@]}"
+holds -DIMAGE=2
+fails NO_REREAD -DIMAGE=2

@@ -1,5 +1,5 @@
 /*
- * Epochs and one linearizable key on three nodes that lose disks, for the model checker spin.
+ * Epochs and one linearizable key on three nodes that lose disks or get old images back, for the model checker spin.
  * docs/internals/model.md maps each step to the code, and .ci/models.sh checks it.
  *
  * All three vote on epochs and own the key. A node learns an epoch whenever it likes, or never.
@@ -13,7 +13,14 @@
 #ifndef ROUNDS
 #define ROUNDS 2 /* Attempts to decide an epoch, besides that of the operator. At most 5. */
 #endif
+#ifndef WIPES
 #define WIPES 2
+#endif
+#ifndef IMAGE
+/* 1: the disk of the first node may go back once. 2: a lost folder of it may come back, and
+   one round at a time records or ends a loss. */
+#define IMAGE 0
+#endif
 #define WRITES 1
 
 /* Mistakes that a search must find: spin -DMISTAKE=NO_ADMISSION. */
@@ -22,6 +29,9 @@
 #define OLD_CONSENT 3  /* A recovery also admits disks that took no part in it. */
 #define NO_RECORD 4    /* An admitted disk votes on the key although no loss is recorded. */
 #define NO_REFUSAL 5   /* The key is served before the loss is acknowledged. */
+#define NO_HOLD 6      /* A node votes after a start as soon as it has heard one peer. */
+#define NO_SAVE 7      /* A witness forgets the mark of its peer when it restarts. */
+#define NO_REREAD 8    /* A loss ends although a folder has come back since the owners refilled. */
 #ifndef MISTAKE
 #define MISTAKE 0
 #endif
@@ -43,6 +53,7 @@
 #define BLANK 1    /* Nothing but read. */
 #define ADMITTED 2 /* The same, but it has taken part in a recovery. */
 #define VOTER 3    /* Vote on epochs. It lacks the key. */
+#define STARTING 4 /* Nothing, until it has heard the peers that run. */
 
 typedef Node {
   byte disk, epoch, state;
@@ -59,6 +70,13 @@ typedef Round { byte ballot, epoch, value, stored_by }
 Round round[2];
 byte rounds, wipes, writes;
 bit has_recovered;
+
+/* The image of the first node's disk. The sets are of its peers. */
+Node image;
+bit has_image, is_put_back, is_read_anew;
+byte told;  /* They were told the mark of a commit that the image lacks, and have their disks. */
+byte knows; /* They echo that mark. */
+byte heard; /* They have spoken since its start. */
 
 /* What has really happened. */
 byte decided[EPOCHS + 1];
@@ -124,16 +142,17 @@ inline prepare(r, a, b, flags) {
 }
 
 #define MAY_PREPARE(r, a, b) (rounds < ROUNDS + has_recovered && !round[r].ballot && \
-  (r == 0 || round[0].ballot) && node[a].epoch < EPOCHS && VOTES(a) && \
+  (r == 0 || round[0].ballot && IMAGE < 2) && node[a].epoch < EPOCHS && VOTES(a) && \
   CAN_PROMISE(b, node[a].epoch))
 #define FINDS_LOSS(n, e) (node[n].disk == VOTER && node[n].epoch == e && \
   !MAJORITY(node[n].whole) && !node[n].is_recorded)
 #define SOME_LOSS(e) (FINDS_LOSS(0, e) || FINDS_LOSS(1, e) || FINDS_LOSS(2, e))
 
 #define PROPOSE(r, a, b) \
-  :: d_step { MAY_PREPARE(r, a, b) -> prepare(r, a, b, (node[a].state & LOSS)) } \
+  :: d_step { MAY_PREPARE(r, a, b) && IMAGE < 2 -> prepare(r, a, b, (node[a].state & LOSS)) } \
   :: d_step { MAY_PREPARE(r, a, b) && SOME_LOSS(node[a].epoch) -> prepare(r, a, b, LOSS) } \
-  :: d_step { MAY_PREPARE(r, a, b) && (node[a].state & LOSS) -> prepare(r, a, b, CONSENT) }
+  :: d_step { MAY_PREPARE(r, a, b) && (node[a].state & LOSS) && (!IMAGE || is_read_anew) -> \
+       prepare(r, a, b, CONSENT) }
 
 #define ACCEPT(r, n) :: d_step { \
     round[r].ballot && CAN_PROMISE(n, round[r].epoch) && !HAS(round[r].stored_by, n) && \
@@ -182,7 +201,7 @@ inline recover() {
 
 /* The new disk has the state of some other node, however old that is. */
 inline wipe(n, from) {
-  wipes++;
+  wipes++; told = told & ~ONE(n); knows = knows & ~ONE(n);
   node[n].disk = BLANK; node[n].version = 0; node[n].is_pledged = 0;
   node[n].waits_for = (WRONG(NO_WAIT) -> 0 : OPEN);
   best = node[from].epoch; found = node[from].state;
@@ -203,9 +222,9 @@ inline read(n, from) {
 }
 
 #define PAIR(n, from) \
-  :: d_step { wipes < WIPES -> wipe(n, from) } \
+  :: d_step { wipes < WIPES && (!is_put_back || VOTES(0)) -> wipe(n, from) } \
   :: d_step { IS_EMPTY(n) && !node[n].waits_for && node[from].epoch == node[n].epoch && \
-       !HAS(node[n].sources, from) -> read(n, from) }
+       node[from].disk != STARTING && !HAS(node[n].sources, from) -> read(n, from) }
 
 /* With three nodes, an empty one has a majority of whole sources only if it has read both. */
 #define ADMIT(n) :: d_step { IS_EMPTY(n) && HAS_READ_ALL(n) && \
@@ -227,12 +246,47 @@ inline read(n, from) {
   :: d_step { SERVES(a, b) && writes < WRITES -> \
        writes++; latest = 1; node[a].version = 1; node[b].version = 1 }
 
+inline copy(to, from) {
+  to.epoch = from.epoch; to.state = from.state; to.version = from.version;
+  to.promised = from.promised; to.accepted = from.accepted; to.value = from.value
+}
+
+inline put_back() {
+  is_put_back = 1; copy(node[0], image); forget_sources(0);
+  node[0].disk = STARTING; node[0].waits_for = OPEN; node[0].is_pledged = 0
+}
+
+/* The folder still knows an epoch first hand, so it is not blank. */
+#define WITNESS(w) \
+  :: d_step { has_image && !is_put_back && !HAS(told, w) && node[w].disk == WHOLE -> \
+       told = told | ONE(w); knows = knows | ONE(w) } \
+  :: d_step { WRONG(NO_SAVE) && HAS(knows, w) -> knows = knows & ~ONE(w) } \
+  :: d_step { node[0].disk == STARTING && !HAS(heard, w) -> heard = heard | ONE(w); \
+       node[0].disk = (HAS(knows, w) -> ADMITTED : STARTING) }
+
+/* One witness runs. The other peer may be down. */
+#define HAS_WAITED ((heard & told) || WRONG(NO_HOLD) && heard)
+#define ALL_WHOLE (node[0].disk == WHOLE && node[1].disk == WHOLE && node[2].disk == WHOLE)
+
 active proctype cluster() {
 end:
   do
   NODE(0) NODE(1) NODE(2)
   MAJORITY_OF(0, 1) MAJORITY_OF(0, 2) MAJORITY_OF(1, 2)
   END(0) END(1)
-  :: d_step { !has_recovered && IN_ONE_EPOCH && node[0].epoch < EPOCHS -> recover() }
+  :: d_step { !has_recovered && IN_ONE_EPOCH && node[0].epoch < EPOCHS &&
+       node[0].disk != STARTING -> recover() }
+#if IMAGE
+  WITNESS(1) WITNESS(2)
+  :: d_step { !has_image && node[0].disk == WHOLE && (IMAGE == 1 || wipes < WIPES) ->
+       has_image = 1; copy(image, node[0]);
+       if :: IMAGE == 2 -> wipe(0, 2) :: else fi }
+  :: d_step { told && !is_put_back && !is_read_anew && VOTES(1) && VOTES(2) -> put_back() }
+  :: d_step { node[0].disk == STARTING && HAS_WAITED -> node[0].disk = WHOLE }
+  :: d_step { !is_read_anew && ALL_WHOLE && IN_ONE_EPOCH && (node[0].state & LOSS) ->
+       is_read_anew = 1; found = node[0].version | node[1].version | node[2].version;
+       for (i : 0 .. 2) { node[i].version = (WRONG(NO_REREAD) -> node[i].version : found) };
+       skip }
+#endif
   od
 }
