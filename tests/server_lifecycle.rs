@@ -518,7 +518,7 @@ fn a_node_that_gets_an_earlier_folder_back_reads_what_it_has_acknowledged_since(
     cluster.kill(3);
     cluster.signal(1, Signal::CONT);
     cluster.spawn(3);
-    until("n3 is told", || cluster.log(3).contains("on another data folder").then_some(()));
+    until("n3 is told", || cluster.log(3).contains("as an old copy does").then_some(()));
 
     // It does not forget that, and n2 alone cannot give it the write.
     terminate(&mut cluster, 3);

@@ -88,6 +88,14 @@ impl Atomic {
             _ => self.condition != Condition::Always,
         }
     }
+
+    /// Whether a value may keep it from writing.
+    pub fn is_conditional(&self) -> bool {
+        match &self.update {
+            Update::Program(program) => program.is_conditional,
+            _ => self.condition != Condition::Always,
+        }
+    }
 }
 
 impl From<Atomic> for Operation {

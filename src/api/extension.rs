@@ -105,6 +105,12 @@ extensions! {
     Detector(Detector) = b"detector ", Control;
     /// Precedes [`Message::InEpoch`] if the sender lacks data, but its folder knows the epoch.
     Witness(Witness) = b"witness ", Control;
+    /// Sent to the watchers of a node whose disk has come further.
+    Mark(Mark) = b"mark ", Control;
+    /// Sent to the watchers of a node whose wall clock has stepped forward.
+    AskTime(AskTime) = b"ask_time ", Control;
+    /// Its answer.
+    Time(Time) = b"time ", Control;
     /// Asks for the records of some ranges, like [`Message::FetchMissing`].
     #[doc(hidden)]
     AskBlock(AskBlock) = b"ask_block ", Other;
@@ -357,6 +363,27 @@ impl Witness {
     pub fn new(id: u64) -> Self {
         Witness { id }
     }
+}
+
+/// That of the sender's latest durable commit. The receiver echoes the highest one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mark {
+    pub mark: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AskTime {
+    /// On the sender's monotonic clock.
+    pub asked_us: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Time {
+    /// That of the question.
+    pub asked_us: u64,
+    pub wall_us: u64,
+    /// How much of that is from steps that may be wrong.
+    pub steps_us: u64,
 }
 
 /// Selects the queue of a message, and the injected delays and faults that apply to it.

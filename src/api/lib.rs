@@ -98,8 +98,8 @@ pub struct LastHeard {
     pub sent_us: u64,
     /// For how long the sender had had it when it sent this one, in microseconds.
     pub held_us: u64,
-    /// The latest incarnation in which the peer was heard to vote. 0: none.
-    pub voted: u64,
+    /// The highest [`extension::Mark`] that the peer has told. 0: none.
+    pub mark: u64,
 }
 
 /// Identifies a request at its coordinator. Replicas return it with their answers. If the

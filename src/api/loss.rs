@@ -19,11 +19,14 @@ pub struct Loss {
     /// Ranges have moved since, so the present owners of a key do not tell whether it was hit.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_moved: bool,
+    /// The epoch that has acknowledged it. It ends when the affected owners have read each other.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub acknowledged_in: Option<u64>,
 }
 
 impl Loss {
     pub fn new(epoch: u64, nodes: BTreeSet<NodeId>) -> Loss {
-        Loss { epoch, nodes, has_moved: false }
+        Loss { epoch, nodes, has_moved: false, acknowledged_in: None }
     }
 
     /// Whether a linearizable key with these owners may have gone back to an earlier value.

@@ -130,7 +130,7 @@ async fn carry_out(
         give(if plan.lost.is_empty() { Order::AdmitDisks } else { recover }).await?;
         say("the survivors have agreed; each now reads the data of the others");
     }
-    // A loss can be acknowledged while a member is down, but nothing would come to rest then.
+    // A loss may be acknowledged while a member is down, but nothing would come to rest then.
     let mut members = Vec::from_iter(plan.survivors.iter().map(NodeId::to_string));
     if plan.are_all_up {
         if !losses::until_filled(client).await {
@@ -143,5 +143,5 @@ async fn carry_out(
         Some(loss) => give(Order::AcknowledgeLoss { epoch: loss.epoch }).await?,
         None => {}
     }
-    Ok(Some(members))
+    Ok(losses::until_ended(client).await.then_some(members))
 }

@@ -35,8 +35,9 @@
 //! * No page is taken that was first asked for more than a grace of tombstones ago, freezes
 //!   included.
 //! * A disk that has gone back first drops what may have been deleted since: see `shedding`.
-//! * A disk that knows nothing of a start in which this node voted counts as empty. Peers remember
-//!   such a start while they run, and tell it in front of every batch.
+//! * A disk that lacks a commit of which a peer knows counts as empty: see `witnesses`.
+//! * Every copy that is left is read: that of each survivor in a recovery, and that of each owner
+//!   before a loss ends.
 //!
 //! # Caveats
 //!
@@ -95,6 +96,10 @@ struct Range {
     overlap: Overlap,
     /// False: the owners are the committee, and share no key.
     has_data: bool,
+    /// An owner was lost, so all survivors are read.
+    is_scattered: bool,
+    /// All owners are read.
+    is_read_anew: bool,
 }
 
 /// What must hold once a node has its data.
@@ -110,7 +115,10 @@ impl Range {
         let overlap = Overlap::new(settings, routing, kept, &owners.before);
         let moves = owners.before != owners.after;
         let overlap = if moves { overlap } else { overlap.counting_on(settings.id) };
-        Range { has_data: routing.owns_a_range(&owners.before), owners, overlap }
+        let has_data = routing.owns_a_range(&owners.before);
+        let is_scattered = routing.has_lost_some(&owners.before);
+        let is_read_anew = has_data && routing.is_read_anew(&owners.before);
+        Range { owners, overlap, has_data, is_scattered, is_read_anew }
     }
 }
 
@@ -183,7 +191,10 @@ impl Bootstrap {
         let own = settings.id;
         // A recovery has removed former owners already.
         let can_answer = |id: &NodeId| *id != own && !settings.removed.contains(id);
-        let others = groups.iter().flat_map(|it| &it.before).copied().filter(can_answer);
+        let is_scattered = groups.iter().any(|it| routing.has_lost_some(&it.before));
+        let survivors = settings.addresses.keys().filter(|_| is_scattered);
+        let others = groups.iter().flat_map(|it| &it.before).chain(survivors);
+        let others = others.copied().filter(can_answer);
         let mut sources = Vec::from_iter(BTreeSet::from_iter(others).into_iter().map(Source::new));
         sources.sort_by_key(|it| !routing.locations.are_together(it.id, own));
         let range = |owners| Range::new(owners, routing, settings, &terms.kept);
@@ -305,7 +316,11 @@ impl Bootstrap {
     }
 
     /// Whether no further source needs to be read for a range.
-    fn is_read(&self, Range { owners, overlap, .. }: &Range) -> bool {
+    fn is_read(&self, range: &Range) -> bool {
+        let Range { owners, overlap, .. } = range;
+        if range.is_scattered && self.sources.iter().any(|it| !it.is_read && !it.is_gone) {
+            return false;
+        }
         let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
         let is_missing = |id: NodeId| match id == self.own {
             true => self.is_new,
@@ -316,7 +331,7 @@ impl Bootstrap {
         if self.is_new && unread().any(Source::is_worth_waiting_for) {
             return false;
         }
-        if !overlap.may_hide_a_write(is_missing) && !self.reads_all {
+        if !overlap.may_hide_a_write(is_missing) && !self.reads_all && !range.is_read_anew {
             let leaving = || unread().filter(|it| !owners.after.contains(&it.id));
             return leaving().all(|it| it.was_lost || it.is_gone)
                 && (self.is_forced || overlap.can_lose(|id| leaving().any(|it| it.id == id)));

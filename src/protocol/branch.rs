@@ -21,6 +21,7 @@ pub enum Branch {
     PrunedContext,
     CleanedUp,
     ShedOldRecords,
+    HidValue,
 }
 
 impl Branch {
@@ -42,6 +43,7 @@ impl Branch {
         Branch::PrunedContext,
         Branch::CleanedUp,
         Branch::ShedOldRecords,
+        Branch::HidValue,
     ];
 
     pub fn name(self) -> &'static str {
@@ -62,6 +64,7 @@ impl Branch {
             Branch::ForgottenVersion => "too many later writes: a proposal's outcome stays unknown",
             Branch::OtherEpoch => "a write waited until its owners had heard of a new topology",
             Branch::ShedOldRecords => "a disk that had gone back dropped its old records",
+            Branch::HidValue => "a value was hidden, since only a step of the clock has ended it",
             Branch::CollectedTombstone => "all owners removed a tombstone",
             Branch::PrunedContext => "the context of a key was pruned",
             Branch::CleanedUp => "a node removed a record that it does not own any more",

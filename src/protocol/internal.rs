@@ -21,10 +21,11 @@ use std::sync::Arc;
 
 pub use crate::blocks::{BlockJob, BlockResult, BlockSizes};
 pub use crate::coordinator::Purpose;
-pub use crate::passed_time::Age;
+pub use crate::passed_time::{Age, Uptime};
 pub use crate::summary::journal::{TORN, is_entry as ends_round};
 pub use crate::watch::{Decision, Holding, Sight, Watched};
 pub use crate::watch::{ballots, coming_owners, owners_at, place_of, token_of};
+pub use crate::witnesses::Marks;
 
 /// All that a node is told when it starts.
 pub struct Start {
@@ -53,8 +54,8 @@ pub struct Disk {
     pub fingerprint: u64,
     /// As of the last [`Effect::Topology`].
     pub agreement: Option<Agreement>,
-    /// The incarnations that have run on it since it was empty, oldest first.
-    pub starts: Vec<u64>,
+    /// None: no node has run on it.
+    pub marks: Option<Marks>,
     /// What [`Node::export_summary`] returned, if the records have not changed since.
     pub summary: Option<Vec<u8>>,
     /// Whether each commit is synchronised without being asked to.
@@ -81,6 +82,7 @@ pub enum Data {
 /// What the shell does for the node, and asks of it.
 #[derive(Default)]
 pub struct Shell {
+    pub uptime: Uptime,
     /// It carries out [`Task::Place`].
     pub computes_placements: bool,
     /// It carries out [`Task::Block`].

@@ -231,7 +231,7 @@ pub enum Event {
     /// This node has received all data that it owns from the other owners: its disk was empty, or
     /// it has gained ranges.
     Bootstrapped,
-    /// It has run on another disk since this one, and reads its data again.
+    /// A peer knows of a commit that its disk lacks, so it reads its data again.
     OutdatedDisk,
     /// It cannot finish that, because the copies of a key are together too large for one record.
     TooLarge {

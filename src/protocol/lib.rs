@@ -74,6 +74,7 @@ mod branch;
 mod census;
 mod cleanup;
 mod clock;
+mod clock_steps;
 mod coordinator;
 pub mod cursor;
 mod delays;
@@ -121,6 +122,7 @@ mod view;
 mod walk;
 mod watch;
 mod wheel;
+mod witnesses;
 
 pub use branch::Branch;
 pub use clock::next_actor;

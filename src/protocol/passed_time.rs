@@ -3,11 +3,11 @@
 //! It is that of the slowest member. The clock of a silent one is continued by this node's
 //! monotonic clock, so a node that is down holds nothing up.
 //!
-//! All clocks may leap together, and a cluster of one has no second clock. So a node also ignores a
-//! forward step of its own until that has lasted a grace in which it did not know it to be wrong.
-//! The time between two runs counts as such a step, unless a peer has run throughout. For that, the
-//! passed time is saved together with records.
+//! All clocks may leap together, and a cluster of one has no second clock. So the node's own clock
+//! counts only without its [steps](crate::clock_steps). A start may hide one, so the passed time is
+//! saved together with records.
 
+use crate::clock_steps::ClockSteps;
 use crate::view::View;
 use crate::{Effect, Health, Now, storage};
 use quorate_storage::Engine;
@@ -20,10 +20,25 @@ pub enum Age {
     NoRecords,
     /// An earlier release has written them.
     Unknown,
-    /// The time that had passed at the latest save, in seconds since 1970.
-    AsOf(u64),
+    AsOf {
+        /// The time that had passed at the latest save, since 1970.
+        seconds: u64,
+        /// [`Uptime::boot`] at that time.
+        boot: u64,
+        /// When that boot was by the node's clock without its steps, in microseconds since 1970.
+        booted_us: u64,
+    },
     /// Some may be missing, but none is outdated.
     Salvaged,
+}
+
+/// Tells a start how much time has passed since an earlier one, unless the machine has restarted.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Uptime {
+    /// Differs for each boot of each machine. 0: unknown.
+    pub boot: u64,
+    /// The time from that boot until the node's monotonic clock showed 0.
+    pub offset_us: u64,
 }
 
 impl Age {
@@ -36,12 +51,17 @@ impl Age {
         let has_records =
             || engine.scan(Excluded(&after), Excluded(&until), 1).is_ok_and(|it| !it.is_empty());
         match engine.get(&storage::PASSED) {
-            Ok(Some(mark)) if mark == Age::SALVAGED => Age::Salvaged,
-            Ok(Some(mark)) => {
-                mark.first_chunk().map_or(Age::Unknown, |it| Age::AsOf(u64::from_be_bytes(*it)))
-            }
+            Ok(Some(mark)) => Age::read(&mark),
             Ok(None) if has_records() => Age::Unknown,
             _ => Age::NoRecords,
+        }
+    }
+
+    fn read(mark: &[u8]) -> Age {
+        match storage::numbers(mark)[..] {
+            _ if mark == Age::SALVAGED => Age::Salvaged,
+            [seconds, boot, booted_us] => Age::AsOf { seconds, boot, booted_us },
+            _ => Age::Unknown,
         }
     }
 
@@ -50,56 +70,47 @@ impl Age {
         match self {
             Age::NoRecords | Age::Salvaged => false,
             Age::Unknown => true,
-            Age::AsOf(seconds) => (now.wall_us / 1_000)
+            Age::AsOf { seconds, .. } => (now.wall_us / 1_000)
                 .checked_sub(seconds.saturating_mul(1_000))
                 .is_none_or(|ms| ms >= grace_ms.into()),
         }
     }
 }
 
+#[derive(Default)]
 pub(crate) struct PassedTime {
-    /// The least lead of the wall clock on the monotonic one, in this window and the one before.
-    leads_us: [i64; 2],
-    window_ends_us: u64,
+    pub steps: ClockSteps,
     /// As of the latest comparison, in seconds since 1970.
     pub seconds: u64,
     compare_at_us: u64,
     /// The value of `seconds` on the disk.
     saved_s: u64,
-    gap: Option<Gap>,
-}
-
-/// The time between the last run and this one, while it does not count.
-struct Gap {
-    /// When it began, in seconds since 1970.
-    from_s: u64,
-    /// The monotonic time of this start.
-    started_us: u64,
-}
-
-fn lead_us(now: Now) -> i64 {
-    now.wall_us.wrapping_sub(now.mono_us) as i64
+    uptime: Uptime,
+    /// See [`Age::AsOf`].
+    booted_us: u64,
 }
 
 impl PassedTime {
-    pub fn new(now: Now) -> PassedTime {
-        let (window_ends_us, seconds, compare_at_us, saved_s, gap) = Default::default();
-        let leads_us = [lead_us(now); 2];
-        PassedTime { leads_us, window_ends_us, seconds, compare_at_us, saved_s, gap }
-    }
-
-    /// Goes on from where an earlier run has ended.
-    pub fn resume(&mut self, age: Age, now: Now) {
-        if let Age::AsOf(from_s) = age {
-            self.gap = Some(Gap { from_s, started_us: now.mono_us });
-        }
+    /// Goes on from where an earlier run has ended. If the disk does not tell that, the clock may
+    /// be ahead by `doubt_us`.
+    pub fn resume(&mut self, (age, uptime): (Age, Uptime), doubt_us: u64, now: Now) {
+        self.uptime = uptime;
+        let passed_us = match age {
+            Age::AsOf { boot, booted_us, .. } if boot == uptime.boot && boot != 0 => {
+                booted_us.saturating_add(uptime.offset_us + now.mono_us)
+            }
+            Age::AsOf { seconds, .. } => seconds.saturating_mul(1_000_000),
+            _ => now.wall_us.saturating_sub(doubt_us),
+        };
+        self.steps.forward(now, now.wall_us.saturating_sub(passed_us));
     }
 
     /// Adds the time to a commit, if it has advanced.
     #[inline]
     pub fn save(&mut self, out: &mut Vec<Effect>) {
         if std::mem::replace(&mut self.saved_s, self.seconds) != self.seconds {
-            out.push(Effect::note(storage::PASSED, self.seconds.to_be_bytes().to_vec().into()));
+            let numbers = [self.seconds, self.uptime.boot, self.booted_us];
+            out.push(Effect::note(storage::PASSED, storage::of_numbers(numbers)));
         }
     }
 
@@ -107,39 +118,56 @@ impl PassedTime {
     pub fn follow(&mut self, view: &View, now: Now, is_awaited: bool) {
         let grace_us = u64::from(view.settings.timing.grace_ms()) * 1_000;
         if view.is_ahead {
-            self.leads_us = [self.least_lead_us(); 2];
-        } else if now.mono_us >= self.window_ends_us {
-            self.leads_us = [lead_us(now), self.leads_us[0]];
-            self.window_ends_us = now.mono_us + grace_us;
+            self.steps.contradict(now);
         }
-        let has_lasted = |it: &Gap| now.mono_us >= it.started_us + grace_us && !view.is_ahead;
-        self.gap.take_if(|it| has_lasted(it) || view.peer_clocks.ran_since(it.from_s));
-        self.leads_us[0] = self.leads_us[0].min(lead_us(now));
+        self.steps.outlast(now, grace_us);
         if (is_awaited || now.mono_us >= self.compare_at_us)
-            && let Some(seconds) = self.compare(view, now)
+            && let Some(slowest_us) = slowest_us(view, now)
         {
-            (self.seconds, self.compare_at_us) = (seconds, now.mono_us + grace_us / 8);
+            let own_us = now.wall_us.saturating_sub(self.steps.total_us());
+            self.booted_us = own_us.saturating_sub(self.uptime.offset_us + now.mono_us);
+            self.seconds = slowest_us.min(own_us) / 1_000_000;
+            self.compare_at_us = now.mono_us + grace_us / 8;
         }
     }
+}
 
-    /// None: this node has not heard enough of the others.
-    fn compare(&self, view: &View, now: Now) -> Option<u64> {
-        let shows_us = |id| view.peer_clocks.wall_us(id, now.mono_us);
-        if view.peers().any(|id| shows_us(id).is_none() && view.health(id) == Health::Unheard) {
-            return None;
-        }
-        let slowest_us = match view.peers().next() {
-            Some(_) => view.peers().filter_map(shows_us).min()?,
-            None => u64::MAX,
-        };
-        let own_us = now.mono_us.saturating_add_signed(self.least_lead_us());
-        let resumed_s = self.gap.as_ref().map_or(u64::MAX, |it| {
-            it.from_s.saturating_add(now.mono_us.saturating_sub(it.started_us) / 1_000_000)
+/// The slowest wall clock of any peer. None: this node has not heard enough of them.
+fn slowest_us(view: &View, now: Now) -> Option<u64> {
+    let shows_us = |id| view.peer_clocks.wall_us(id, now.mono_us);
+    if view.peers().any(|id| shows_us(id).is_none() && view.health(id) == Health::Unheard) {
+        return None;
+    }
+    match view.peers().next() {
+        Some(_) => view.peers().filter_map(shows_us).min(),
+        None => Some(u64::MAX),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// At 258 s, in boot 7, which began at 256 us.
+    const RELEASED: &[u8] = b"\0\0\0\0\0\0\x01\x02\0\0\0\0\0\0\0\x07\0\0\0\0\0\0\x01\0";
+
+    #[test]
+    fn the_mark_keeps_its_bytes() {
+        let (uptime, mut out) = (Uptime { boot: 7, offset_us: 0 }, Vec::new());
+        PassedTime { seconds: 258, uptime, booted_us: 256, ..Default::default() }.save(&mut out);
+        let [Effect::Save { key, record, .. }] = &out[..] else { panic!("{out:?}") };
+        assert_eq!((&key[..], &record[..]), (&b"npassed"[..], RELEASED));
+    }
+
+    #[test]
+    fn only_the_same_boot_vouches_for_the_time_between_two_runs() {
+        let now = Now { mono_us: 0, wall_us: 300_000_256 };
+        let doubts_s = [7, 8].map(|boot| {
+            let (mut time, uptime) =
+                (PassedTime::default(), Uptime { boot, offset_us: 290_000_000 });
+            time.resume((Age::read(RELEASED), uptime), 0, now);
+            time.steps.total_us() / 1_000_000
         });
-        Some(resumed_s.min(slowest_us.min(own_us) / 1_000_000))
-    }
-
-    fn least_lead_us(&self) -> i64 {
-        self.leads_us[0].min(self.leads_us[1])
+        assert_eq!(doubts_s, [10, 42]);
     }
 }

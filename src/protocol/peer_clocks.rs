@@ -65,8 +65,6 @@ const OVERTAKEN: usize = 1024;
 #[derive(Default)]
 pub(super) struct PeerClocks {
     clocks: BTreeMap<NodeId, PeerClock>,
-    /// The latest incarnation in which each peer answered as a replica.
-    voted: BTreeMap<NodeId, u64>,
     /// When it was last noticed that this node's clock had stood still.
     woken_us: u64,
     /// For how long it has in all.
@@ -341,23 +339,13 @@ impl PeerClocks {
         Some(peer.wall_us.saturating_add(mono_us.saturating_sub(peer.received_us)))
     }
 
-    /// Whether some peer has started before this time, in seconds since 1970.
-    pub fn ran_since(&self, seconds: u64) -> bool {
-        self.clocks.values().any(|it| it.incarnation <= seconds)
-    }
-
-    pub fn note_voter(&mut self, peer: NodeId, incarnation: u64) {
-        let voted = self.voted.entry(peer).or_default();
-        *voted = incarnation.max(*voted);
-    }
-
     /// The newest batch that was received from a peer, for the headers of messages to it.
     pub fn heard(&self, peer: NodeId, mono_us: u64) -> LastHeard {
         let heard = |peer_clock: &PeerClock| LastHeard {
             incarnation: peer_clock.incarnation,
             sent_us: peer_clock.sent_us,
             held_us: mono_us.saturating_sub(peer_clock.received_us),
-            voted: self.voted.get(&peer).copied().unwrap_or_default(),
+            mark: 0,
         };
         self.clocks.get(&peer).map_or(LastHeard::default(), heard)
     }
@@ -454,7 +442,7 @@ mod tests {
         // It has had our latest batch for a second.
         let held_us = SECOND;
         let heard_us = sent_us.wrapping_add_signed(offset_us) - held_us;
-        let heard = LastHeard { incarnation: 1, sent_us: heard_us, held_us, voted: 0 };
+        let heard = LastHeard { incarnation: 1, sent_us: heard_us, held_us, mark: 0 };
         let header = Header {
             from,
             to,
@@ -498,7 +486,7 @@ mod tests {
         let (epoch, clock, wall_us, sequence, incarnation) = (1, 0, 0, 1, 1);
         let (own, sent_us) = (9, 500 * SECOND);
         // Sent two milliseconds after ours of the tenth second had come; held for eight seconds.
-        let heard = LastHeard { incarnation: own, sent_us: 10 * SECOND, held_us: 0, voted: 0 };
+        let heard = LastHeard { incarnation: own, sent_us: 10 * SECOND, held_us: 0, mark: 0 };
         let header = Header {
             from,
             to,
@@ -515,7 +503,7 @@ mod tests {
         assert!(sender.knows_us);
         let deadline_us = sender.own_us(sent_us + SECOND);
         assert_eq!(deadline_us, 11 * SECOND + SLACK_US as u64);
-        let heard = LastHeard { incarnation, sent_us, held_us: 2 * SECOND, voted: 0 };
+        let heard = LastHeard { incarnation, sent_us, held_us: 2 * SECOND, mark: 0 };
         assert_eq!(peer_clocks.heard(from, 20 * SECOND), heard);
         let restarted = peer_clocks.observe(Header { sequence: 2, ..header }, 10, 18 * SECOND);
         assert!(!restarted.expect("no copy").knows_us);

@@ -124,6 +124,8 @@ impl View<'_> {
             Some(SUPERSEDED)
         } else if !has_quorum {
             Some(otherwise)
+        } else if self.awaits_witnesses {
+            Some("this node has just started, and asks its peers whether its disk is up to date")
         } else {
             let reads = self.bootstrap.is_some_and(|it| it.is_new || !is_member());
             reads.then_some("this node still reads its data from the others")

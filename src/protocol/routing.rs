@@ -9,6 +9,7 @@ use bytes::Bytes;
 use quorate_api::cluster::Agreement;
 use quorate_api::extension::Intent;
 use quorate_api::factor::Factor;
+use quorate_api::loss::Loss;
 use quorate_api::placement::PlacementState;
 use quorate_config::REPLICAS_MAX;
 use quorate_strategies::partitioning::{Partitioner, Placement, Share, TokenRange};
@@ -192,6 +193,10 @@ pub struct Routing {
     epoch: u64,
     /// The nodes that decide on changes of the topology.
     committee: Vec<NodeId>,
+    /// The members that a recovery in progress has given up.
+    lost: BTreeSet<NodeId>,
+    /// The owners that it affects read each other.
+    acknowledged: Option<Loss>,
     /// The owners of all ranges, without duplicates.
     groups: Arc<BTreeSet<Group>>,
     /// The owners of all ranges, if there are no other members. They need no look-up.
@@ -266,6 +271,10 @@ pub(super) fn states(agreement: Option<&Agreement>) -> [PlacementState; 2] {
     agreement.map(Agreement::placement_states).unwrap_or_default()
 }
 
+fn acknowledged(agreement: Option<&Agreement>) -> Option<&Loss> {
+    agreement?.loss.as_ref().filter(|it| it.acknowledged_in.is_some())
+}
+
 impl Routing {
     /// For a cluster whose partitioner has no state.
     pub fn new(settings: &Settings) -> Self {
@@ -274,7 +283,7 @@ impl Routing {
 
     /// With the partitioner's state in the agreement of this epoch.
     pub fn agreed(settings: &Settings, agreement: Option<&Agreement>) -> Self {
-        Routing::with(settings, states(agreement), Known::default())
+        Routing::with(settings, agreement, Known::default())
     }
 
     /// For the epoch after this one. `before`: the topology and the next one of this epoch.
@@ -296,7 +305,7 @@ impl Routing {
             known.placements.extend_from_slice(&other.placements);
             known.groups.extend_from_slice(&other.groups);
         }
-        Routing::with(settings, states(agreement), known)
+        Routing::with(settings, agreement, known)
     }
 
     fn intent(&self, topology: &Topology, side: usize) -> Intent {
@@ -319,8 +328,15 @@ impl Routing {
         self.next.as_ref().unwrap_or(&self.placement)
     }
 
-    fn with(settings: &Settings, states: [PlacementState; 2], mut known: Known) -> Self {
-        let partitioner = settings.partitioning.build();
+    /// Whether an agreement places the keys alike, and has no owner read a range anew.
+    pub(super) fn agrees_with(&self, agreement: Option<&Agreement>) -> bool {
+        let since = |loss: Option<&Loss>| loss?.acknowledged_in;
+        self.states == states(agreement)
+            && since(acknowledged(agreement)) <= since(self.acknowledged.as_ref())
+    }
+
+    fn with(settings: &Settings, agreement: Option<&Agreement>, mut known: Known) -> Self {
+        let (partitioner, states) = (settings.partitioning.build(), states(agreement));
         let topology = &settings.topology;
         let factor = settings.replication.factor();
         let factors = [factor.clone(), settings.replication.next_factor.clone().unwrap_or(factor)];
@@ -331,7 +347,8 @@ impl Routing {
         let groups = known.groups(&placement, next.as_ref().unwrap_or(&placement));
         let committee = committee(settings);
         let is_full = placement.width() == topology.members.len();
-        let everywhere = topology.members.iter().filter(|_| is_full).map(|it| it.id).collect();
+        let members = topology.members.iter().map(|it| it.id);
+        let everywhere = members.clone().filter(|_| is_full).collect();
         Routing {
             partitioner,
             placement,
@@ -341,6 +358,8 @@ impl Routing {
             locations: Locations::new(settings),
             epoch: topology.epoch,
             committee,
+            lost: members.filter(|id| settings.removed.contains(id)).collect(),
+            acknowledged: acknowledged(agreement).cloned(),
             groups,
             everywhere,
             shares: OnceLock::new(),
@@ -443,7 +462,29 @@ impl Routing {
             false => before.contains(&to) || after.contains(&to),
         };
         let all = overlaps(&self.placement, self.coming());
-        all.filter(move |it| it.1.contains(&from) && is_wanted(it.1, it.2)).map(|it| it.0)
+        all.filter(move |it| self.may_hold(from, it.1) && is_wanted(it.1, it.2)).map(|it| it.0)
+    }
+
+    /// Whether a node may have a write that the other owners of a range lack.
+    fn may_hold(&self, id: NodeId, owners: &[NodeId]) -> bool {
+        owners.contains(&id) || self.has_lost_some(owners)
+    }
+
+    /// Then any survivor may have their writes, from a move that the recovery has replaced.
+    pub(super) fn has_lost_some<'a>(&self, owners: impl IntoIterator<Item = &'a NodeId>) -> bool {
+        !self.lost.is_empty() && owners.into_iter().any(|id| self.lost.contains(id))
+    }
+
+    /// Whether these owners read each other before a loss ends. One of them may have got its folder
+    /// back after the others had refilled theirs.
+    pub(super) fn is_read_anew<'a>(&self, owners: impl IntoIterator<Item = &'a NodeId>) -> bool {
+        self.acknowledged.as_ref().is_some_and(|it| it.affects(owners))
+    }
+
+    /// The nodes that will own a range that a loss affects, unless that has one owner throughout.
+    pub(super) fn affected_owners(&self, loss: &Loss) -> BTreeSet<NodeId> {
+        let shared = self.groups.iter().filter(|it| it.before.union(&it.after).count() > 1);
+        shared.filter(|it| loss.affects(&it.before)).flat_map(|it| &it.after).copied().collect()
     }
 
     /// Whether one node streams a key to another. A system key has other owners than its token.
@@ -454,7 +495,7 @@ impl Routing {
         only_gained: bool,
         key: &[u8],
     ) -> bool {
-        self.owners(key).contains(&from)
+        self.may_hold(from, self.owners(key))
             && self.stores(to, key)
             && (!only_gained || self.gains_key(to, key))
     }
@@ -491,15 +532,15 @@ impl Routing {
         };
         let shrinks = |node: &NodeId| beside(*node, after) < beside(*node, before);
         let is_resized = self.factors[0] != self.factors[1];
-        has(after)
-            && (!has(before) || shrinks(&id) || is_resized && before.into_iter().any(shrinks))
+        let is_thinned = shrinks(&id) || is_resized && before.into_iter().any(shrinks);
+        has(after) && (!has(before) || is_thinned || self.is_read_anew(before))
     }
 
     /// Whether a node reads a key because ranges move.
     pub(super) fn gains_key(&self, id: NodeId, key: &[u8]) -> bool {
-        let next = self.next.as_ref().filter(|_| !key.starts_with(SYSTEM_PREFIX));
         let token = self.partitioner.token(key);
-        next.is_some_and(|it| self.must_read(id, self.placement.owners(token), it.owners(token)))
+        !key.starts_with(SYSTEM_PREFIX)
+            && self.must_read(id, self.placement.owners(token), self.coming().owners(token))
     }
 
     /// Whether any range moves to a node.

@@ -53,9 +53,27 @@ pub const PURGED: Bytes = Bytes::from_static(b"npurged");
 /// The ballot floor: its number and its actor, as 8 bytes each in big-endian order.
 pub(super) const FLOOR: Bytes = Bytes::from_static(b"nfloor");
 
-/// The time that had passed at the latest save of a record: seconds since 1970, as 8 bytes in
-/// big-endian order. See [`crate::internal::Age`].
+/// The time that had passed at the latest save of a record, in seconds since 1970. Then the boot of
+/// the machine, and its time in microseconds. See [`crate::internal::Age`].
 pub const PASSED: Bytes = Bytes::from_static(b"npassed");
+
+/// The mark of the latest synchronised commit. See [`crate::witnesses`].
+pub(super) const LATEST: Bytes = Bytes::from_static(b"nlatest");
+
+/// The last mark of each earlier run, each followed by the first one of the next run.
+pub(super) const GAPS: Bytes = Bytes::from_static(b"ngaps");
+
+/// The id of each peer, followed by its highest mark.
+pub(super) const PEER_MARKS: Bytes = Bytes::from_static(b"npeers");
+
+/// The values above are lists of numbers, each 8 bytes in big-endian order.
+pub(super) fn of_numbers(numbers: impl IntoIterator<Item = u64>) -> Bytes {
+    numbers.into_iter().flat_map(u64::to_be_bytes).collect()
+}
+
+pub(super) fn numbers(value: &[u8]) -> Vec<u64> {
+    value.as_chunks::<8>().0.iter().copied().map(u64::from_be_bytes).collect()
+}
 
 /// Saved only so that all before it is synchronised.
 pub(super) const SYNCED: Bytes = Bytes::from_static(b"nsynced");
@@ -66,6 +84,7 @@ pub fn needs_sync(storage_key: &[u8]) -> bool {
     let key = storage_key.strip_prefix(&[RECORDS]).and_then(|rest| rest.get(PREFIX_BYTES - 1..));
     *storage_key == BOOTSTRAPPED
         || *storage_key == SYNCED
+        || *storage_key == LATEST
         || *storage_key == PURGED
         || key.is_some_and(|key| key.starts_with(SYSTEM_PREFIX))
 }

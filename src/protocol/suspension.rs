@@ -35,6 +35,8 @@ pub(crate) struct Timekeeper {
 pub(crate) struct Jump {
     /// For how long the machine may have been frozen.
     pub frozen_us: Option<i64>,
+    /// By how much it was set back.
+    pub back_us: Option<u64>,
     /// Whether [`Timekeeper::compare_wall_clocks`] is due.
     pub needs_comparison: bool,
 }
@@ -101,9 +103,11 @@ impl Timekeeper {
         let passed_us = now.mono_us.wrapping_sub(before.mono_us) as i64;
         let jump_us = (now.wall_us.wrapping_sub(before.wall_us) as i64).wrapping_sub(passed_us);
         // NTP may slew the wall clock by a tenth.
-        let frozen_us = Some(jump_us).filter(|us| *us > FROZEN_US + passed_us / 10);
+        let is_step = jump_us.saturating_abs() > FROZEN_US + passed_us / 10;
+        let frozen_us = (is_step && jump_us > 0).then_some(jump_us);
+        let back_us = (is_step && jump_us < 0).then_some(jump_us.unsigned_abs());
         // Silence does not put a clock right.
         let change_us = if self.is_ahead { jump_us.saturating_neg() } else { jump_us };
-        Jump { frozen_us, needs_comparison: change_us > FROZEN_US }
+        Jump { frozen_us, back_us, needs_comparison: change_us > FROZEN_US }
     }
 }

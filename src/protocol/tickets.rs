@@ -19,6 +19,7 @@ enum Waiter {
     Shedding,
     Census,
     Blocks,
+    Mark,
 }
 
 /// Saves and pages of hints.
@@ -47,3 +48,5 @@ pub const SHEDDING: Ticket = Waiter::Shedding as Ticket;
 pub const CENSUS: Ticket = Waiter::Census as Ticket;
 /// The marks before the loads of blocks.
 pub const BLOCKS: Ticket = Waiter::Blocks as Ticket;
+/// Saves [`crate::storage::LATEST`].
+pub const MARK: Ticket = Waiter::Mark as Ticket;

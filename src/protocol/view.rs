@@ -27,6 +27,8 @@ pub(crate) struct View<'a> {
     pub is_blank: bool,
     /// The wall clock is too far ahead of those of most other nodes.
     pub is_ahead: bool,
+    /// See [`crate::witnesses`].
+    pub awaits_witnesses: bool,
 }
 
 impl View<'_> {

@@ -47,7 +47,7 @@ pub fn node(
         founding: identity.founding().keyspaces,
         fingerprint: fingerprint(config, identity),
         agreement: identity.agreement(),
-        starts: identity.starts(),
+        marks: Some(internal::Marks::of(engine)),
         summary: super::summary_file::take(identity, data),
         suits_paxos: config.cluster.suits_paxos(),
         space: Default::default(),
@@ -64,6 +64,7 @@ pub fn node(
         declared: Layout::of(config).shared.all_keyspaces(),
         disk,
         shell: Shell {
+            uptime: super::clocks::uptime(now),
             computes_placements: true,
             blocks: Some(block_sizes(config)),
             explains_requests: true,

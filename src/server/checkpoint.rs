@@ -30,7 +30,6 @@ pub fn is_whole(storage: &Storage, identity: &Identity) -> Result<bool, ServeErr
     );
     // This also drops the progress of an earlier bootstrap, which the loss may have brought back.
     storage.unmark()?;
-    identity.forget_starts();
     Ok(false)
 }
 

@@ -4,9 +4,11 @@ use parking_lot::Mutex;
 use quorate_faults::{Clock, ClockFault};
 use quorate_platform::since_boot_us;
 use quorate_protocol::Now;
+use quorate_protocol::internal::Uptime;
 use rustix::time::{ClockId, clock_gettime};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use xxhash_rust::xxh3::xxh3_64;
 
 /// Reads both clocks. Monotonic time counts from the start of the process.
 #[derive(Clone, Copy, Debug)]
@@ -21,6 +23,12 @@ pub struct Clocks {
 struct Skew {
     wrong: AtomicBool,
     clock: Mutex<Clock>,
+}
+
+/// Only Linux names its boots.
+pub fn uptime(now: Now) -> Uptime {
+    let boot = std::fs::read("/proc/sys/kernel/random/boot_id").map_or(0, |it| xxh3_64(&it));
+    Uptime { boot, offset_us: since_boot_us().saturating_sub(now.mono_us) }
 }
 
 impl Clocks {

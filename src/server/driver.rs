@@ -524,6 +524,7 @@ impl Driver {
         let unmarked = if self.node.has_empty_disk() { self.storage.unmark() } else { Ok(()) };
         let keep = |()| self.identity.keep(self.shared.fingerprint(), state).map_err(Into::into);
         self.state.failed = unmarked.map_err(ServeError::from).and_then(keep).err();
+        self.mark_founder();
         self.log_warnings();
     }
 
@@ -574,7 +575,8 @@ impl Driver {
                 tracing::info!("received all data that this node owns from the others")
             }
             Event::OutdatedDisk => tracing::warn!(
-                "this node has run on another data folder since; reading all data from the others"
+                "this data folder lacks writes that its node has acknowledged, as an old copy \
+                 does; reading all data from the others"
             ),
             Event::NewerSelfSeen { incarnation: it } if self.state.newer_self == Some(*it) => {}
             Event::NewerSelfSeen { incarnation } => {

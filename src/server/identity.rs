@@ -57,8 +57,6 @@ const RESERVE_BYTES: usize = 64 << 10;
 const OUTDATED: &str = "outdated";
 /// Exists once the cluster has recovered without this node.
 const FENCED: &str = "fenced";
-/// So many earlier starts are remembered.
-const STARTS: usize = 1_000;
 
 /// Of everything in the folder. It grows whenever an older version could misread the data. Files
 /// without a number are of format 1. Format 2 differs only in how it placed keys.
@@ -90,10 +88,6 @@ struct Stored {
     /// The engine had made this checkpoint durable.
     #[serde(default)]
     checkpoint: u64,
-    /// The latest incarnations that ran on this folder since it began to read its data, oldest
-    /// first. If a peer has heard another one in between, the folder lacks writes.
-    #[serde(default)]
-    starts: Vec<u64>,
     /// The [`stamp`]s of the folder and this file, from a start until an orderly stop. A copy that
     /// was made meanwhile has other ones, and may lack writes.
     #[serde(default)]
@@ -181,9 +175,6 @@ impl Identity {
             earlier.as_ref().map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
         let Boot { incarnation, actor } = Boot::after(before, random(&folder.join(FILE))?, wall_s);
         let is_blank = earlier.as_ref().is_none_or(|it| it.is_blank);
-        let mut starts = earlier.map_or_else(Vec::new, |it| it.starts);
-        starts.drain(..starts.len().saturating_sub(STARTS));
-        starts.push(incarnation);
         let needs_features = agreement.is_some() || !layout.shared.keyspaces.is_empty();
         let format = if needs_features { NEWEST_FORMAT } else { FORMAT };
         let stored = Stored {
@@ -196,7 +187,6 @@ impl Identity {
             members,
             agreement,
             checkpoint,
-            starts,
             running_in: Some(stamps),
             is_seeking,
             is_blank,
@@ -232,16 +222,6 @@ impl Identity {
     pub fn boot(&self) -> Boot {
         let stored = self.stored.lock();
         Boot { incarnation: stored.incarnation, actor: stored.actor }
-    }
-
-    pub fn starts(&self) -> Vec<u64> {
-        self.stored.lock().starts.clone()
-    }
-
-    /// All data is read anew, so no earlier start counts. The next checkpoint saves this.
-    pub fn forget_starts(&self) {
-        let mut stored = self.stored.lock();
-        stored.starts = vec![stored.incarnation];
     }
 
     pub fn checkpoint(&self) -> u64 {
@@ -771,7 +751,7 @@ mod tests {
         let running = claim(&data, 1).unwrap();
         fs::rename(&data, under).and_then(|()| fs::rename(volume, &data)).unwrap();
         assert!(running.keep_checkpoint(1).is_err());
-        assert_eq!(claim(&data, 1).unwrap().starts(), [100, 101]);
+        assert_eq!(claim(&data, 1).unwrap().boot().incarnation, 101);
     }
 
     #[test]

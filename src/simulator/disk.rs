@@ -200,13 +200,15 @@ impl Disk {
         *self.state.lock() = State::default();
     }
 
-    /// Keeps what is synchronised, unless that is damaged.
-    pub fn take_snapshot(&mut self) {
+    /// Keeps what is synchronised. False: that is damaged.
+    pub fn take_snapshot(&mut self) -> bool {
         let State { log, synced, .. } = self.state.get_mut();
         let mut copy = State { log: log[..log.len().min(*synced)].to_vec(), ..State::default() };
-        if replay(&mut copy) == Ok(copy.log.len()) {
+        let is_whole = replay(&mut copy) == Ok(copy.log.len());
+        if is_whole {
             self.snapshot = copy.log;
         }
+        is_whole
     }
 
     /// Fills an empty disk with the snapshot, without these keys.

@@ -5,7 +5,7 @@ use super::world::{Cpu, Search, SimEvent};
 use quorate_api::Message;
 use quorate_api::cluster::{Agreement, Features};
 use quorate_faults::{Clock, DiskFault, MessageKind};
-use quorate_protocol::topology::EpochState;
+use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{Boot, Node, Settings, Ticket, Timer};
 use quorate_storage::Write;
 use quorate_strategies::NodeId;
@@ -52,6 +52,16 @@ pub(super) struct Machine {
     pub pid: u32,
     /// Its peers keep their messages for its next process, since it was killed at this time.
     pub killed_us: Option<u64>,
+    pub power_cuts: u64,
+    /// What its folder knew at the last snapshot.
+    pub image: Option<Box<Image>>,
+}
+
+#[derive(Clone)]
+pub(super) struct Image {
+    state: EpochState,
+    boot: Option<Boot>,
+    flags: [bool; 4],
 }
 
 pub(super) struct Process {
@@ -128,6 +138,8 @@ impl Machine {
             previous_actor: None,
             pid: 0,
             killed_us: None,
+            power_cuts: 0,
+            image: None,
         }
     }
 
@@ -136,6 +148,28 @@ impl Machine {
         state.members.apply(&mut self.settings);
         self.settings.follow_factor(state.agreement.as_ref());
         self.agreement = state.agreement;
+    }
+
+    pub fn take_snapshot(&mut self) {
+        let state = EpochState::new(ClusterState::of(&self.settings), self.agreement.clone());
+        let flags = [self.is_formatted, self.is_blank, self.has_founded, self.is_fenced];
+        if self.disk.take_snapshot() {
+            // A node that has not found its cluster yet has nothing to come back with.
+            let has_run = self.search.is_none() && self.boot.is_some();
+            self.image = has_run.then(|| Image { state, boot: self.boot, flags }.into());
+        }
+    }
+
+    /// Fills an empty disk with all of the snapshot. False: there is no image.
+    pub fn restore_image(&mut self) -> bool {
+        let Some(Image { state, boot, flags }) = self.image.as_deref().cloned() else {
+            return false;
+        };
+        self.disk.restore(&[]);
+        self.adopt(state);
+        (self.boot, self.has_left) = (boot, false);
+        [self.is_formatted, self.is_blank, self.has_founded, self.is_fenced] = flags;
+        true
     }
 
     /// Added to a read or a synchronisation.

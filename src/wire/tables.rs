@@ -146,7 +146,7 @@ impl Codec for Guarded {
 
 structs! {
     Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
-    LastHeard { incarnation, sent_us, held_us, voted }
+    LastHeard { incarnation, sent_us, held_us, mark }
     KeyRequest { id, key, epoch, deadline_us, stand_in, for_read, syncs }
     ListRequest { id, epoch, after, until, prefix, limit, bytes }
     Ballot { number, actor }

@@ -1,4 +1,4 @@
-//! Snapshots and backups that are older than the deletes which the cluster remembers.
+//! Snapshots and backups that are older than what the cluster remembers, and wrong clocks.
 
 use super::*;
 use crate::common::until;
@@ -61,6 +61,39 @@ fn an_old_backup_undoes_a_forgotten_delete_only_on_request() {
     assert_eq!(Vec::from_iter(parse(&ok(&cluster, "export")).into_keys()), ["user:0"]);
     assert_eq!(ok(&cluster, "restore monday --undelete"), "restored 1 keys; 1 unchanged\n");
     assert_eq!(parse(&ok(&cluster, "export")), keys);
+}
+
+#[test]
+fn a_fresh_backup_brings_a_dropped_keyspace_back_only_on_request() {
+    let cluster = Cluster::start(1, &settings(1));
+    cluster.agreed_id(1);
+    ok(&cluster, "keyspace create order --conflict lww");
+    let keys = load(&cluster, "order:", 2, 5);
+    ok(&cluster, "backup monday");
+    ok(&cluster, "keyspace drop order --delete-data");
+    assert!(expect(&cluster, 1, "restore monday").contains("2 undecided"));
+    assert_eq!(ok(&cluster, "export"), "");
+    ok(&cluster, "restore monday --undelete");
+    assert_eq!(parse(&ok(&cluster, "export")), keys);
+}
+
+#[test]
+fn a_recent_copy_is_found_out_by_peers_that_have_restarted() {
+    let mut cluster = Cluster::start(3, &settings(3));
+    (1..=3).for_each(|node| drop(cluster.agreed_id(node)));
+    stop(&mut cluster, 2);
+    let (folder, copy) = (cluster.data_path(2), beside(&cluster, "copy"));
+    let copied = std::process::Command::new("cp").arg("-a").args([&folder, &copy]).status();
+    assert!(copied.unwrap().success());
+    cluster.restart(2);
+    ok(&cluster, "cluster wait");
+    ok(&cluster, "put color red --level all");
+    [2, 1, 3].into_iter().for_each(|node| stop(&mut cluster, node));
+    fs::remove_dir_all(&folder).and_then(|()| fs::rename(&copy, &folder)).unwrap();
+    cluster.start_all();
+    until("n2 finds out", || cluster.log(2).contains("as an old copy does"));
+    ok(&cluster, "cluster wait");
+    assert!(ok(&cluster, "get color --node n2 --level own").starts_with("red"));
 }
 
 #[test]

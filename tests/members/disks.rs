@@ -114,10 +114,14 @@ fn a_loss_is_reported_until_it_is_acknowledged() {
     let (_, said) = run(&cluster, "export --partial");
     assert!(said.contains("user:39") && said.contains("for linearizable keys"), "{said}");
 
-    // Unlike an admission, this does not need all members.
+    // An affected replica that is down may have the latest values.
     cluster.kill(5);
+    (1..=4).for_each(|node| await_metric(&cluster, node, r#"quorate_peers{state="down"} 1"#));
+    let (code, said) = run(&cluster, "cluster recover --yes");
+    assert!(code == 1 && said.contains("n5 is down, and may have the latest"), "{said}");
+    cluster.restart(5);
     must(&cluster, "cluster recover --yes");
-    (1..=4).for_each(|node| await_metric(&cluster, node, "quorate_possible_loss 0"));
+    (1..=5).for_each(|node| await_metric(&cluster, node, "quorate_possible_loss 0"));
     assert!(keys("lock").all(|key| status(&cluster, 4, "GET", &key, "") == 200));
 }
 

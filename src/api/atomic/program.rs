@@ -72,11 +72,14 @@ pub struct Program {
     pub only_deletes: bool,
     /// It often writes nothing, so it begins with a read.
     pub is_often_skipped: bool,
+    /// It may write only because the key has no value, as the taker of a lock does.
+    pub is_conditional: bool,
 }
 
 impl Program {
     pub fn new(logic: Arc<dyn Logic>, bytes: usize) -> Program {
-        Program { logic, bytes, only_reads: false, only_deletes: false, is_often_skipped: false }
+        let (only_reads, only_deletes, is_often_skipped) = Default::default();
+        Program { logic, bytes, only_reads, only_deletes, is_often_skipped, is_conditional: true }
     }
 
     /// Its logic, if that has this type.

@@ -70,3 +70,25 @@ pub async fn until_filled(client: &Client) -> bool {
         tokio::time::sleep(POLL).await;
     }
 }
+
+/// Returns when an acknowledged loss has ended, or with false when another one was recorded.
+pub async fn until_ended(client: &Client) -> bool {
+    let mut said = Instant::now();
+    loop {
+        let all = client.describe_all().await;
+        let mut answers = all.nodes.iter().flat_map(|it| &it.1).peekable();
+        let is_known = answers.peek().is_some();
+        let has_loss = answers.any(|it| it.hello.agreement.iter().any(|it| it.loss.is_some()));
+        if in_force(&all).is_some_and(|it| it.acknowledged_in.is_none()) {
+            return false;
+        } else if is_known && in_force(&all).is_none() && (!has_loss || said.elapsed() >= START) {
+            return true;
+        } else if said.elapsed() >= WORD {
+            let down = all.nodes.iter().find(|it| it.1.is_err());
+            let down = down.map(|it| format!("; {} does not answer", it.0)).unwrap_or_default();
+            say(format!("still waiting: the replicas compare their linearizable keys{down}"));
+            said = Instant::now();
+        }
+        tokio::time::sleep(POLL).await;
+    }
+}

@@ -40,9 +40,8 @@ pub(crate) struct Intake {
     pub can_pipeline: bool,
     /// They can all send blocks.
     pub can_ask_for_blocks: bool,
-    /// The incarnations that ran on this disk, oldest first. It has what those before the first
-    /// one did, or is reading it. None: it was found to be outdated.
-    starts_on_disk: Option<Vec<u64>>,
+    /// The disk has proved outdated since the start.
+    has_gone_back: bool,
     pub shedding: Option<Box<Shedding>>,
     /// That of the records at the start, until they have been shed.
     pub age: Age,
@@ -74,7 +73,7 @@ pub(crate) enum Content {
 impl Intake {
     pub fn new() -> Intake {
         let (bootstrap, terms, storing, last_id, can_spare, can_pipeline) = Default::default();
-        let (starts_on_disk, shedding, age) = (Some(Vec::new()), None, Age::NoRecords);
+        let (has_gone_back, shedding, age) = (false, None, Age::NoRecords);
         Intake {
             bootstrap,
             terms,
@@ -84,7 +83,7 @@ impl Intake {
             last_id,
             can_spare,
             can_pipeline,
-            starts_on_disk,
+            has_gone_back,
             shedding,
             age,
         }
@@ -202,26 +201,15 @@ impl Intake {
         };
     }
 
-    pub fn follows(&mut self, starts: Vec<u64>) {
-        self.starts_on_disk = Some(starts);
-    }
-
-    /// A peer has heard this node vote in that incarnation. If it did so with another disk, this
-    /// one lacks writes that were acknowledged.
-    pub fn has_voted(
+    /// The disk lacks writes that were acknowledged.
+    pub fn has_gone_back(
         &mut self,
         routing: &Routing,
         settings: &Settings,
         now: Now,
-        incarnation: u64,
         out: &mut Vec<Effect>,
     ) {
-        let is_missed = |starts: &mut Vec<u64>| {
-            starts.binary_search(&incarnation).is_err_and(|place| 0 < place && place < starts.len())
-        };
-        if self.starts_on_disk.take_if(is_missed).is_none() {
-            return;
-        }
+        self.has_gone_back = true;
         for key in [storage::STREAMED, storage::BOOTSTRAPPED] {
             out.push(Effect::Remove { ticket: 0, key });
         }
@@ -249,7 +237,7 @@ impl Intake {
 
     /// That progress has come. It does not count if the disk has proved outdated meanwhile.
     pub fn resume(&mut self, epoch: u64, saved: Result<Option<Bytes>, String>) {
-        let is_valid = self.starts_on_disk.is_some() && !self.terms.is_old;
+        let is_valid = !self.has_gone_back && !self.terms.is_old;
         let saved = saved.ok().flatten().filter(|_| is_valid);
         if let (Some(bootstrap), Some(saved)) = (&mut self.bootstrap, saved) {
             bootstrap.resume(epoch, &saved);

@@ -48,7 +48,7 @@ use super::gather::Completion;
 use super::handoff::Delivery;
 use super::register::{Action, Command, Register, new_version};
 use super::{ClientRequest, FollowUp, Purpose, conclude, streaks};
-use crate::acceptor::ballots;
+use crate::acceptor::{ballots, has_value};
 use crate::doubt::in_doubt_if;
 use crate::quorum::Quorum;
 use crate::routing::{Owners, Set};
@@ -537,8 +537,10 @@ impl Proposal {
             (Purpose::Scan { scan, index }, Reply::Failed(failure)) => {
                 Completion::Scan { scan, index, result: Err(failure) }
             }
-            (Purpose::Scan { scan, index }, _) => {
-                Completion::Scan { scan, index, result: Ok(record) }
+            (Purpose::Scan { scan, index }, reply) => {
+                let is_absent = matches!(reply, Reply::Read(it) if it.values.is_empty());
+                let is_hidden = is_absent && record.as_ref().is_some_and(has_value);
+                Completion::Scan { scan, index, result: Ok(record.filter(|_| !is_hidden)) }
             }
             (purpose @ (Purpose::Collect { .. } | Purpose::Expire), reply) => {
                 let result = match reply {

@@ -8,8 +8,11 @@
 //! tombstone for that: see [`crate::acceptor`].
 //!
 //! A TTL counts from the fastest wall clock that the coordinator knows, but it ends by a
-//! coordinator's own wall clock. So a known skew makes a lease longer rather than shorter, and a
-//! clock that jumps ahead affects only the rounds of its own node.
+//! coordinator's own wall clock. So a known skew makes a lease longer rather than shorter.
+//!
+//! A value that only a [step](crate::clock_steps) of that clock has ended is *hidden*: requests see
+//! none, but it stays, and a write that it may have stopped is refused. The round still has it
+//! accepted again, since a renewal may be on its way.
 //!
 //! # The version of a delete
 //!
@@ -24,13 +27,17 @@ mod number;
 pub use atomic::apply_atomic;
 pub use command::{Action, Command};
 
+use crate::Branch;
 use crate::acceptor::{self, VERSION_BYTES};
+use crate::clock_steps::Expiry;
 use crate::readiness::CLOCK_AHEAD;
 use crate::step_context::StepContext;
 use bytes::{BufMut, Bytes, BytesMut};
 use quorate_api::Failure;
 use quorate_api::atomic::program::Held;
-use quorate_strategies::conflict::{Answer, Payload, Record, Shown, Sibling, Version};
+use quorate_strategies::conflict::{
+    Answer, LOGICAL_BITS, Payload, Record, Shown, Sibling, Version,
+};
 
 /// Ends the version of a tombstone, in place of half of the random actor id.
 const DELETED: &[u8] = b"\xde\x1e\x7e\xd0";
@@ -49,6 +56,7 @@ pub struct Register {
     pub written_bytes: usize,
     /// An owner may hold the value of an earlier attempt, which this round must overrule.
     pub overrules: bool,
+    is_hidden: bool,
 }
 
 impl Register {
@@ -64,6 +72,7 @@ impl Register {
             writes: 0,
             written_bytes: 0,
             overrules: false,
+            is_hidden: false,
         }
     }
 
@@ -88,7 +97,13 @@ impl Register {
         }
         self.writes += 1;
         self.written_bytes += value.as_ref().map_or(0, |it| it.value.len());
-        self.value = value;
+        (self.value, self.is_hidden) = (value, false);
+    }
+
+    /// Also undoes the writes of this round.
+    fn hide(&mut self) {
+        (self.value, self.version, self.writes, self.written_bytes) = Default::default();
+        (self.is_hidden, self.overrules) = (true, true);
     }
 
     /// Whether a write may go ahead that requires this version. Empty: the key must have no value.
@@ -103,12 +118,21 @@ impl Register {
     }
 
     fn expire(&mut self, ctx: &mut StepContext) -> Result<(), Failure> {
-        if ctx.is_past(self.value.as_ref().and_then(|it| it.expires_at_ms)) {
-            if ctx.is_ahead {
-                let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
-                return Err(Failure::Overloaded { what });
+        let expires_at_ms = self.value.as_ref().and_then(|it| it.expires_at_ms);
+        let Some(ms) = expires_at_ms.filter(|_| ctx.is_past(expires_at_ms)) else { return Ok(()) };
+        if ctx.is_ahead {
+            let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
+            return Err(Failure::Overloaded { what });
+        }
+        let time = self.version.first_chunk().map_or(0, |it| u64::from_be_bytes(*it));
+        let written_us = if self.is_changed() { u64::MAX } else { time >> LOGICAL_BITS };
+        match ctx.passed_time.steps.expiry(ctx.now, written_us, ms) {
+            Expiry::Live => {}
+            Expiry::Hidden => {
+                ctx.reached(Branch::HidValue);
+                self.hide();
             }
-            self.write(ctx, None);
+            Expiry::Final => self.write(ctx, None),
         }
         Ok(())
     }

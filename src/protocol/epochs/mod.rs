@@ -58,6 +58,8 @@ pub(crate) struct Epochs {
     outbox: Vec<(NodeId, Message)>,
     /// When a loss may be proposed again.
     next_loss_us: u64,
+    /// As of the last look, an acknowledged loss waits for nothing.
+    is_loss_over: bool,
     /// The survivors of the recovery that this node has accepted for the next epoch.
     pledge: Option<BTreeSet<NodeId>>,
 }
@@ -124,6 +126,7 @@ impl Epochs {
             planning: None,
             outbox: Vec::new(),
             next_loss_us: 0,
+            is_loss_over: false,
             pledge: None,
         }
     }

@@ -395,6 +395,10 @@ impl Membership {
         }
     }
 
+    pub fn has_stopped(&self) -> bool {
+        self.stopped
+    }
+
     /// Handles a heartbeat. The first one of an incarnation, and the first one after a silence, is
     /// answered at once, so that the peer learns that we hear it. After a silence the answer is
     /// marked `unscheduled`. Nobody answers an `unscheduled` heartbeat.

@@ -74,6 +74,11 @@ impl Membership {
         }
     }
 
+    /// The members with which this node exchanges heartbeats.
+    pub fn watchers(&self) -> impl Iterator<Item = NodeId> {
+        self.members.iter().filter(|it| it.is_watched).map(|it| it.state.id)
+    }
+
     /// Tells the others which members this node takes for down, of those that it watches.
     /// A new watcher says what the others say, until it had time to hear the member.
     pub(super) fn report_silent(&mut self) {

@@ -17,10 +17,12 @@ macro_rules! view {
             bootstrap: $node.intake.bootstrap(),
             is_blank: $node.intake.is_blank(),
             is_ahead: $node.time.is_ahead(),
+            awaits_witnesses: $node.witnesses.is_waiting(),
         }
     };
 }
 
+mod doubts;
 mod losses;
 mod maintenance;
 mod orders;
@@ -59,6 +61,7 @@ use crate::step_context::{Loopback, StepContext};
 use crate::summary::RecordSummary;
 use crate::suspension::Timekeeper;
 use crate::view::View;
+use crate::witnesses::Witnesses;
 use crate::{Boot, Counters, Effect, Now, Routing, Setup};
 use quorate_strategies::handoff::HintKeeper;
 use std::sync::Arc;
@@ -81,6 +84,7 @@ pub struct Node {
     passed_time: PassedTime,
     peer_clocks: PeerClocks,
     hearsay: Hearsay,
+    witnesses: Witnesses,
     audit: Option<Box<Audit>>,
     /// See [`crate::internal::Disk::may_be_empty`].
     may_be_empty: bool,

@@ -37,7 +37,8 @@ impl Node {
         let (from, epoch) = (self.settings.id, self.routing.epoch());
         let (clock, incarnation) = (self.clock.peek(now.wall_us), self.boot.incarnation);
         let Now { mono_us: sent_us, wall_us } = now;
-        let (heard, votes) = (self.peer_clocks.heard(to, sent_us), self.intake.votes());
+        let (mut heard, votes) = (self.peer_clocks.heard(to, sent_us), self.intake.votes());
+        heard.mark = self.witnesses.echo_for(to);
         Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
     }
 

@@ -37,6 +37,7 @@ impl Node {
             self.counters.incarnations_ignored += 1;
             return;
         }
+        self.check_echo(now, &header, out);
         let followed = self.clock.observe(header.clock, header.wall_us, now);
         if let Err(Drift { ahead_ms }) = followed {
             self.counters.clock_drift_dropped += 1;
@@ -51,11 +52,6 @@ impl Node {
             return;
         }
         self.hearsay.heard(&header, now);
-        self.intake.has_voted(&self.routing, &self.settings, now, header.heard.voted, out);
-        // Only a peer that has heard this node has been told of its earlier votes.
-        if header.votes && header.heard.incarnation == self.boot.incarnation {
-            self.peer_clocks.note_voter(header.from, header.incarnation);
-        }
         if let Some(missed_us) = suspension::missed_us(&self.peer_clocks, &header, now) {
             self.age(now, missed_us, out);
         }
@@ -106,6 +102,9 @@ impl Node {
         message: Message,
         out: &mut Vec<Effect>,
     ) {
+        if self.witnesses.holds(&message) {
+            return self.witnesses.hold((from, sender, message));
+        }
         if let Message::Prepare { request, .. } | Message::Accept { request, .. } = &message
             && request.key.starts_with(SYSTEM_PREFIX)
         {
@@ -241,6 +240,12 @@ impl Node {
             Extension::AskBlock(question) => self.asked_for_block(now, from, question, out),
             Extension::Block(block) => self.take_block(now, from, block, out),
             Extension::Witness(it) => self.intake.witnessed(from, it.id),
+            Extension::Mark(it) => self.witnesses.told(from, it.mark),
+            Extension::AskTime(question) => {
+                let message = Extension::Time(self.passed_time.steps.answer(now, question)).into();
+                out.push(Effect::Send { to: from, message });
+            }
+            Extension::Time(answer) => self.passed_time.steps.answered(now, answer),
             Extension::Vote(vote) => self.vote(now, from, vote, out),
             Extension::Intent(intent) => self.placer.prepare(&self.settings, &self.routing, intent),
             // A hello is for the shell.

@@ -1,14 +1,15 @@
 //! The start and the step of [`crate::internal`].
 
-use crate::internal::{Data, Output, Signal, Start, Task};
+use crate::internal::{Data, Disk, Output, Signal, Start, Task, Uptime};
 use crate::membership::selecting::Selecting;
 use crate::summary::journal::Sealing;
+use crate::witnesses::Witnesses;
 use crate::{BadSettings, Input, Node, Now, Routing, Space};
 use quorate_storage::{Engine, Write};
 
 impl Node {
     pub(crate) fn start(start: Start, now: Now, out: &mut Output) -> Result<Node, BadSettings> {
-        let Start { setup, routing, boot, features, declared, disk, shell } = start;
+        let Start { setup, routing, boot, features, declared, mut disk, shell } = start;
         let agreed = || Routing::agreed(&setup, disk.agreement.as_ref()).into();
         setup.check()?;
         let routing = Some(routing.unwrap_or_else(agreed));
@@ -20,9 +21,8 @@ impl Node {
         node.loopback.watched = shell.watches.then(Vec::new);
         node.may_be_empty = disk.may_be_empty;
         node.intake.set_blank(disk.is_blank && disk.data != Data::Whole);
-        node.follows(disk.starts);
         node.intake.age = disk.age;
-        node.passed_time.resume(disk.age, now);
+        node.resume(&mut disk, shell.uptime, now);
         node.found_keyspaces(&disk.founding);
         node.negotiate(features, disk.fingerprint, disk.agreement);
         node.declare_keyspaces(declared, disk.suits_paxos);
@@ -54,12 +54,33 @@ impl Node {
         Ok(node)
     }
 
+    /// Takes up what earlier runs have left, and doubts what they cannot vouch for.
+    fn resume(&mut self, disk: &mut Disk, uptime: Uptime, now: Now) {
+        let is_newcomer = disk.data != Data::Whole && disk.agreement.is_some();
+        let doubt_us = if is_newcomer { self.clock.drift_max_us } else { 0 };
+        self.passed_time.resume((disk.age, uptime), doubt_us, now);
+        if disk.may_be_empty {
+            return;
+        }
+        let has_run = disk.marks.is_some();
+        self.witnesses =
+            Witnesses::new(disk.marks.take().unwrap_or_default(), disk.suits_paxos, now);
+        match disk.data {
+            Data::Lost | Data::Unused => self.witnesses.start_over(),
+            _ if has_run && self.membership.watchers().next().is_some() => {
+                self.witnesses.begin_to_wait(now);
+            }
+            _ => {}
+        }
+    }
+
     pub(crate) fn resume_journal(&mut self, engine: &dyn Engine, previous: Option<u64>) -> bool {
         self.summary.resume(engine, self.boot.actor, previous)
     }
 
     #[inline]
     pub(crate) fn seal(&mut self, is_last: bool, out: &mut Vec<Write>) {
+        self.witnesses.seal();
         let sealing = match self.replica.space {
             Space::Enough if is_last => Sealing::Last,
             Space::Enough => Sealing::Usual,

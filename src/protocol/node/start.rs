@@ -1,8 +1,8 @@
 //! Creates a node, and tells it what its disk and its file hold.
 
 use super::{
-    Audit, Clock, Coordinator, Epochs, Intake, Jobs, Keyspaces, Membership, PassedTime,
-    RecordSummary, Relays, Replica, Timekeeper,
+    Audit, Clock, Coordinator, Epochs, Intake, Jobs, Keyspaces, Membership, RecordSummary, Relays,
+    Replica, Timekeeper,
 };
 use crate::blocks::Rules;
 use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, Setup, keeps_copies};
@@ -83,7 +83,8 @@ impl Node {
             audit: cfg!(debug_assertions).then(|| Box::new(Audit::new(settings.id.to_string()))),
             may_be_empty: false,
             time: Timekeeper::new(now),
-            passed_time: PassedTime::new(now),
+            passed_time: Default::default(),
+            witnesses: Default::default(),
             settings,
             boot,
         };
@@ -116,7 +117,7 @@ impl Node {
     /// returned at the last [`Effect::Topology`].
     pub fn negotiate(&mut self, supported: Features, fingerprint: u64, stored: Option<Agreement>) {
         // The node was created without the partitioner's state, and must not act on that placement.
-        if self.routing.states != crate::routing::states(stored.as_ref()) {
+        if !self.routing.agrees_with(stored.as_ref()) {
             self.routing = Arc::new(Routing::agreed(&self.settings, stored.as_ref()));
             self.summary.follow(&self.settings, &self.routing);
             self.cleanup.begin(&self.settings, &self.routing);
@@ -162,10 +163,5 @@ impl Node {
     pub fn bootstrap_at_once(&mut self, now: Now, out: &mut Vec<Effect>) {
         self.intake.begin_at_once(&self.routing, &self.settings, now);
         self.go_on_bootstrapping(now, out);
-    }
-
-    /// Tells a node which incarnations have run on its disk since that was empty, oldest first.
-    pub fn follows(&mut self, starts: Vec<u64>) {
-        self.intake.follows(starts);
     }
 }

@@ -5,7 +5,8 @@ use crate::key_protocol::KeyProtocol;
 use crate::peer_clocks::Sender;
 use crate::storage::SYSTEM_PREFIX;
 use crate::tickets::{
-    BLOCKS, CENSUS, CLEANUP, FLOOR, HINTS, NEXT_EPOCH, PROGRESS, PURGE, REFUSALS, SHEDDING, SUMMARY,
+    BLOCKS, CENSUS, CLEANUP, FLOOR, HINTS, MARK, NEXT_EPOCH, PROGRESS, PURGE, REFUSALS, SHEDDING,
+    SUMMARY,
 };
 use crate::watch::Sight;
 use crate::{ClientTag, Effect, Input, Node, Now, Preparation, Timer};
@@ -65,16 +66,26 @@ impl Node {
     }
 
     fn run(&mut self, now: Now, out: &mut Vec<Effect>, handle: impl Handle) {
+        let first = out.len();
         self.time.notice_suspension(now, self.membership.judge_due_us());
         let jump = self.time.advance(now);
         if let Some(frozen_us) = jump.frozen_us {
+            self.passed_time.steps.forward(now, frozen_us.unsigned_abs());
+            self.ask_for_time(now, out);
             self.age(now, frozen_us, out);
+        }
+        if let Some(back_us) = jump.back_us {
+            self.passed_time.steps.back(now, back_us);
         }
         if jump.needs_comparison {
             self.time.compare_wall_clocks(now, &self.settings, &mut self.peer_clocks);
         }
         handle(self, out);
+        if self.witnesses.is_waiting() {
+            self.end_wait(now, out);
+        }
         self.finish_step(now, out);
+        self.witnesses.mark(now, first, out);
     }
 
     #[inline]
@@ -156,6 +167,10 @@ impl Node {
                 self.replica.read_only |= result.is_err();
                 self.replica.marked();
             }
+            Input::Saved { ticket: MARK, result } => {
+                self.witnesses.saved(result.is_ok());
+                self.exchange_marks(now, out);
+            }
             Input::Saved { ticket: HINTS, result } => {
                 let is_lost = self.coordinator.handoff.saved() && result.is_err();
                 self.counters.hints_dropped += u64::from(is_lost);
@@ -202,6 +217,7 @@ impl Node {
     fn stop(&mut self, now: Now, out: &mut Vec<Effect>) {
         let (membership, mut ctx) = self.membership_context(now, out);
         membership.stop(&mut ctx);
+        self.exchange_marks(now, out);
     }
 
     fn disconnected(&mut self, now: Now, peer: NodeId, out: &mut Vec<Effect>) {
@@ -269,6 +285,8 @@ impl Node {
                 if may_probe {
                     membership.seek_monitors(&mut ctx);
                 }
+                self.exchange_marks(now, out);
+                self.ask_for_time(now, out);
                 self.tend_jobs(now, out);
             }
         }

@@ -101,6 +101,7 @@ impl Node {
             self.cleanup.begin(&self.settings, &self.routing);
         }
         self.membership.follow(&self.settings, now);
+        self.witnesses.forget(&self.settings.removed);
         // The peers that were behind may be removed now, and no other may be left to say so.
         if self.time.is_ahead() {
             self.time.compare_wall_clocks(now, &self.settings, &mut self.peer_clocks);
@@ -135,7 +136,7 @@ impl Node {
             && self.agreement().is_none_or(|it| {
                 it.settings.factor() == replication.factor()
                     && it.next_factor == replication.next_factor
-                    && it.placement_states() == self.routing.states
+                    && self.routing.agrees_with(Some(it))
             })
     }
 

@@ -45,7 +45,7 @@ impl Solo {
         let (to, incarnation, sent_us) = (NodeId(1), 1, self.now.mono_us);
         self.sent += 1;
         let (from, wall_us, sequence) = (PEER, WALL_US, self.sent);
-        let heard = LastHeard { incarnation: 1, sent_us, held_us: 0, voted: 0 };
+        let heard = LastHeard { incarnation: 1, sent_us, held_us: 0, mark: 0 };
         let header = Header {
             from,
             to,

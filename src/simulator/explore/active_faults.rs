@@ -207,11 +207,8 @@ impl ActiveFaults {
             statements.push(Statement::Tick(2_000_000));
         }
         for node in restarted {
-            let options = StartOptions {
-                empty: self.corrupted.contains(&node),
-                restored: false,
-                epoch: None,
-            };
+            let options =
+                StartOptions { empty: self.corrupted.contains(&node), ..StartOptions::default() };
             statements.push(Statement::Start { node, options });
         }
     }
@@ -257,7 +254,7 @@ mod tests {
         let end = Statement::Crash { node: ONE, how: Crash::Process };
         let start = |empty| Statement::Start {
             node: ONE,
-            options: StartOptions { empty, restored: false, epoch: None },
+            options: StartOptions { empty, ..StartOptions::default() },
         };
         assert!(!active_faults.allows(&start(false)));
         active_faults.apply(&end);

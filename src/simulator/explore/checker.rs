@@ -423,6 +423,9 @@ impl Checker {
 
     fn paxos_reply(&mut self, world: &World, sent: &SentRequest, reply: &Reply) {
         let excuse = self.stale_votes(world, sent);
+        if self.clocks.may_have_hidden(sent) {
+            self.linearizable.may_hide(sent);
+        }
         self.linearizable.replied(
             sent,
             (world.now_us(), self.sequence, self.clocks.skew),
@@ -657,6 +660,8 @@ impl Checker {
     fn apply(&mut self, world: &World, statement: &Statement) {
         let now_us = world.now_us();
         self.note_lost_votes(world, statement);
+        self.note_snapshots(world, statement);
+        self.clocks.apply(world, statement);
         self.active_faults.apply(statement);
         self.faulty.note(&self.active_faults, now_us);
         self.data_loss.apply(now_us, statement);

@@ -30,6 +30,7 @@ features! {
     Growth "growth from one node",
     Rebuild "a lost disk",
     Snapshot "a restored snapshot",
+    Image "a disk image",
     Search "an empty founder's search",
     PowerCut "a power cut",
     Partition "a partition",

@@ -32,7 +32,7 @@ named! {
         CounterSums "sums of counters",
         Deadlines "deadlines of the writes that were read",
         RollbackReads "reads after a rollback",
-        RecoveredKeys "keys that lost an owner in a recovery",
+        RecoveredKeys "copies that a recovery must keep",
         StandInCopies "copies of sloppy writes",
         Convergence "agreement of replicas",
         LinearizableAvailability "availability of linearizable keys",

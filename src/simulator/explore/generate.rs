@@ -9,6 +9,7 @@ mod atomics;
 mod bad_days;
 mod centers;
 mod choices;
+mod clock_steps;
 mod cluster;
 mod faults;
 mod keyspaces;
@@ -109,7 +110,8 @@ pub(super) fn generate_with(
     setup.mark_displaced();
     strategies.iter().for_each(|it| setup.choose(it));
     generator.add_rebalances(&mut setup);
-    generator.add_snapshots();
+    generator.add_snapshots(&mut setup, &config, &locks);
+    generator.add_clock_steps(&locks);
     Ok(Plan { setup, body: generator.body })
 }
 
@@ -356,6 +358,7 @@ mod tests {
             " rot",
             " snapshot",
             " restored",
+            " image",
             "partition ",
             "cut n",
             "hold ",

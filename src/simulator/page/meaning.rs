@@ -365,6 +365,9 @@ fn extension(extension: &Extension) -> (Kind, String, String) {
         },
         Extension::Load(_) => (Kind::Heartbeat, "load", "its load, for the selection strategy"),
         Extension::Probe(_) => (Kind::Heartbeat, "probe", "a request for its load"),
+        Extension::Mark(_) => (Kind::Heartbeat, "mark", "the mark of its latest commit"),
+        Extension::AskTime(_) => (Kind::Heartbeat, "ask time", "a request for its time"),
+        Extension::Time(_) => (Kind::Heartbeat, "time", "its time"),
         Extension::Hashes(_) => (Kind::AntiEntropy, "hashes", "hashes of records that differ"),
         Extension::AskBlock(_) => {
             (Kind::Membership, "fetch a block", "a request for the records that it must own")

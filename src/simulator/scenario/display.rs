@@ -87,7 +87,9 @@ fn partition(f: &mut Formatter<'_>, groups: &[Vec<NodeId>]) -> fmt::Result {
 
 fn start(f: &mut Formatter<'_>, node: NodeId, options: &StartOptions) -> fmt::Result {
     write!(f, "restart {node}")?;
-    if options.empty {
+    if options.image {
+        f.write_str(" image")?;
+    } else if options.empty {
         f.write_str(if options.restored { " restored" } else { " empty" })?;
     }
     options.epoch.map_or(Ok(()), |epoch| write!(f, " epoch={epoch}"))

@@ -120,7 +120,7 @@ pub fn event_text(node: NodeId, event: &Event) -> String {
         Event::Reached(branch) => format!("{node}: {}", branch.name()),
         Event::TopologyChanged { epoch } => format!("{node} lives in epoch {epoch}"),
         Event::TooLarge { key } => format!("{node} finds {} too large", Quoted(key)),
-        Event::OutdatedDisk => format!("{node} has run on another disk since"),
+        Event::OutdatedDisk => format!("{node} finds that its disk has gone back"),
         Event::Bootstrapped => format!("{node} has read its data from the other owners"),
         Event::NewerSelfSeen { incarnation } => {
             format!("{node} learns of a later incarnation of itself, {incarnation}")

@@ -71,7 +71,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("crash", "crash NODE"),
     ("kill", "kill NODE"),
     ("power_cut", "power_cut NODE"),
-    ("restart", "restart NODE [empty] [epoch=NUMBER]"),
+    ("restart", "restart NODE [empty, restored or image] [epoch=NUMBER]"),
     ("join", "join NODE [replaces NODE …] [via=NODE]"),
     ("leave", "leave NODE … [via=NODE]"),
     ("force_leave", "force_leave NODE … [via=NODE]"),
@@ -81,7 +81,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("suspend", "suspend NODE"),
     ("resume", "resume NODE"),
     ("clock", "clock NODE offset=±DURATION, or clock NODE drift=±NUMBERppm"),
-    ("disk", "disk NODE slow=DURATION or flaky=PERCENT, or disk NODE full, free or rot"),
+    ("disk", "disk NODE slow=DURATION or flaky=PERCENT, or disk NODE full, free, rot or snapshot"),
     ("stored", "stored NODE KEY"),
     ("status", "status NODE"),
     ("owners", "owners KEY"),
@@ -468,8 +468,9 @@ impl Parser<'_> {
     }
 
     fn start_options(&mut self) -> Result<StartOptions, SyntaxError> {
-        let restored = self.peek().is_some_and(|token| token.is("restored"));
-        let mut options = StartOptions { restored, ..StartOptions::default() };
+        let image = self.peek().is_some_and(|token| token.is("image"));
+        let restored = image || self.peek().is_some_and(|token| token.is("restored"));
+        let mut options = StartOptions { restored, image, ..StartOptions::default() };
         if restored || self.peek().is_some_and(|token| token.is("empty")) {
             self.at += 1;
             options.empty = true;

@@ -141,7 +141,7 @@ fn on_nodes() -> impl Strategy<Value = Statement> {
         (any_node(), crashes).prop_map(|(node, how)| Statement::Crash { node, how }),
         (any_node(), options).prop_map(|(node, (empty, epoch))| Statement::Start {
             node,
-            options: StartOptions { empty, restored: false, epoch }
+            options: StartOptions { empty, epoch, ..StartOptions::default() }
         }),
         any_node().prop_map(|node| Statement::Pause { node }),
         any_node().prop_map(|node| Statement::Suspend { node }),

@@ -105,7 +105,9 @@ fn with_snapshots() -> World {
 
 fn restore(world: &mut World, id: u64) {
     world.crash(NodeId(id), Crash::Kill).unwrap();
-    world.start(NodeId(id), StartOptions { empty: true, restored: true, epoch: None }).unwrap();
+    world
+        .start(NodeId(id), StartOptions { empty: true, restored: true, image: false, epoch: None })
+        .unwrap();
 }
 
 #[test]

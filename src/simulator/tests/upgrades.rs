@@ -91,7 +91,7 @@ fn one_id_survives_the_loss_of_the_proposer_at_any_moment() {
         world.crash(NodeId(1), Crash::PowerCut).unwrap();
         watch_ids(&mut world, 1_000 * MS, &mut ids);
         world
-            .start(NodeId(1), StartOptions { empty: seed % 2 == 0, restored: false, epoch: None })
+            .start(NodeId(1), StartOptions { empty: seed % 2 == 0, ..StartOptions::default() })
             .unwrap();
         watch_ids(&mut world, 6_000 * MS, &mut ids);
         assert!(all_ids.insert(agreed(&world).id), "each cluster draws its own");

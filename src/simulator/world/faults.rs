@@ -6,7 +6,7 @@ use crate::disk::Durability;
 use crate::machine::Process;
 use crate::note::{Incident, Note, Rewiring};
 use quorate_faults::{Conditions, Delay, Link};
-use quorate_protocol::internal::{self, Age, Data, Disk, Output, Shell, Start};
+use quorate_protocol::internal::{self, Age, Data, Disk, Marks, Output, Shell, Start, Uptime};
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
 use quorate_protocol::{Boot, Setup, Space};
 use quorate_storage::Engine;
@@ -30,6 +30,8 @@ pub struct StartOptions {
     pub empty: bool,
     /// Its last snapshot was restored to that disk, if it has one.
     pub restored: bool,
+    /// That was done as with an image of the disk, so nothing in the folder tells it.
+    pub image: bool,
     /// With another epoch of the topology than it had.
     pub epoch: Option<u64>,
 }
@@ -50,7 +52,7 @@ impl World {
             machine.disk.replace();
             machine.is_formatted = false;
         }
-        if options.restored {
+        if options.restored && !(options.image && machine.restore_image()) {
             machine.disk.restore(&[BOOTSTRAPPED, STREAMED]);
         }
         if is_blank {
@@ -140,7 +142,7 @@ impl World {
             founding: self.config.cluster.keyspaces.clone(),
             fingerprint: 0,
             agreement: machine.agreement.clone(),
-            starts: Vec::new(),
+            marks: (machine.pid > 1).then(|| Marks::of(&machine.disk)),
             summary: None,
             suits_paxos: machine.durability == machine.durability.on_request(),
             space: machine.space,
@@ -155,6 +157,7 @@ impl World {
             declared: self.files.declared(id).cloned().collect(),
             disk,
             shell: Shell {
+                uptime: Uptime { boot: machine.power_cuts + 1, offset_us: 0 },
                 computes_placements: self.files.placing.is_some(),
                 blocks: Some(self.block_sizes()),
                 explains_requests: false,
@@ -206,6 +209,7 @@ impl World {
         }
         if how == Crash::PowerCut {
             machine.disk.lose_power(&mut self.random);
+            machine.power_cuts += 1;
         }
         machine.disk.stop();
         machine.is_formatted &= machine.durability != Durability::Memory;
@@ -342,7 +346,7 @@ impl World {
     /// Copies a disk as a power cut would leave it, unless it is damaged.
     pub fn take_snapshot(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         self.note(Note::Machine(id, Incident::Snapshot));
-        self.machine_mut(id)?.disk.take_snapshot();
+        self.machine_mut(id)?.take_snapshot();
         Ok(())
     }
 

@@ -37,6 +37,7 @@ impl World {
             let mut program = Program::new(Arc::new(logic), atomic.bytes());
             program.only_deletes = atomic.only_deletes();
             program.is_often_skipped = !is_slow && atomic.is_often_skipped();
+            program.is_conditional = atomic.is_conditional();
             request.operation = Atomic::new(Update::Program(program)).into();
         }
         request

@@ -11,7 +11,7 @@ use quorate_api::{Failure, Message, Reply};
 use quorate_config::SyncPolicy;
 use quorate_faults::MessageKind;
 use quorate_protocol::internal::{self, Output, Signal, Task};
-use quorate_protocol::storage::needs_sync;
+use quorate_protocol::storage::{BOOTSTRAPPED, needs_sync};
 use quorate_protocol::{ClientTag, Effect, Input, Ticket, Timer};
 use quorate_storage::{Engine, Write};
 use quorate_strategies::NodeId;
@@ -399,7 +399,10 @@ impl World {
         }
         let must_sync = |it: &Write| matches!(it, Write::Put { key, .. } if needs_sync(key));
         let sync = writes.iter().any(must_sync).then_some(SyncPolicy::Always);
+        let unmarks = |it: &Write| matches!(it, Write::Remove { key } if *key == BOOTSTRAPPED);
+        let is_unmarked = writes.iter().any(unmarks);
         let result = machine.disk.commit_with(writes, sync).map_err(|error| error.to_string());
+        machine.is_formatted &= !(is_unmarked && result.is_ok());
         if machine.durability.syncs_at_intervals()
             && let Some(process) = machine.process.as_mut().filter(|process| !process.syncs)
         {

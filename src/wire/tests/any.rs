@@ -277,7 +277,7 @@ pub fn header() -> impl Strategy<Value = Header> {
                 incarnation: heard,
                 sent_us: heard_us,
                 held_us: heard_us / 2,
-                voted: heard / 3,
+                mark: heard / 3,
             };
             let (from, to) = (NodeId(from), NodeId(to));
             Header {

@@ -53,7 +53,7 @@ fn alone(kind: Kind, front: impl Codec + Debug + PartialEq) -> String {
 }
 
 fn front() -> (Header, u64) {
-    let heard = LastHeard { incarnation: 9, sent_us: 10, held_us: 11, voted: 12 };
+    let heard = LastHeard { incarnation: 9, sent_us: 10, held_us: 11, mark: 12 };
     let (from, to, votes) = (NodeId(1), NodeId(2), true);
     let [epoch, clock, incarnation, sent_us, wall_us, sequence] = [3, 4, 5, 6, 7, 8];
     (Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }, 13)

@@ -33,9 +33,9 @@ get n1 late/1 level=all
   1066.100 ms  n1 lives in epoch 4
   1066.300 ms  n2 lives in epoch 4
   1066.300 ms  n3 lives in epoch 4
-  1865.150 ms  n3 put late/1 bob: done (one, 1 of 3) after 800.150 ms
-  2301.100 ms  n3 lives in epoch 5
-  2301.300 ms  n1 lives in epoch 5
-  2301.300 ms  n2 lives in epoch 5
+  1900.300 ms  n3 put late/1 bob: done (one, 1 of 3) after 835.300 ms
+  2401.100 ms  n3 lives in epoch 5
+  2401.300 ms  n1 lives in epoch 5
+  2401.300 ms  n2 lives in epoch 5
 n2 has refused late/ linearizable: n3 holds keys with that prefix; choose another prefix, or delete the keys
   3465.950 ms  n1 get late/1: bob (all, 3 of 3) after 400.950 ms

@@ -11,10 +11,10 @@ tick 2s
 ---
      0.400 ms  all nodes hear each other
   1000.550 ms  n1 put user1 ann: done (quorum, 2 of 3) after 0.550 ms
-  2901.400 ms  n2 lives in epoch 2
-  2901.600 ms  n1 lives in epoch 2
-  2901.600 ms  n3 lives in epoch 2
-  4554.150 ms  n2 lives in epoch 3
-  4554.350 ms  n1 lives in epoch 3
-  4554.350 ms  n3 lives in epoch 3
-  4815.400 ms  n2 scan prefix=user limit=100 detail=values: user1=ann, end (quorum, 2 of 3) after 364.850 ms
+  2751.000 ms  n2 lives in epoch 2
+  2751.200 ms  n1 lives in epoch 2
+  2751.200 ms  n3 lives in epoch 2
+  4253.200 ms  n3 lives in epoch 3
+  4253.400 ms  n1 lives in epoch 3
+  4253.400 ms  n2 lives in epoch 3
+  4600.950 ms  n2 scan prefix=user limit=100 detail=values: user1=ann, end (quorum, 2 of 3) after 150.400 ms

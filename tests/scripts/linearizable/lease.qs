@@ -28,17 +28,20 @@ get n1 k
 ---
    419.600 ms  n1 get k: bob (quorum, 2 of 3) after 0.400 ms
 
-# Once n3 has seen it expired, even in a scan, it is gone for all.
+# Its peers contradict the jump, so it ends the lease only when the time has passed, even in a scan.
+scan n3
+tick 1s
 scan n3
 get n1 k
 ---
-   421.500 ms  n3 scan limit=100 detail=values: end (quorum, 2 of 3) after 1.900 ms
-   421.900 ms  n1 get k: nothing (quorum, 2 of 3) after 0.400 ms
+   420.400 ms  n3 scan limit=100 detail=values: k=bob, end (quorum, 2 of 3) after 0.800 ms
+  1422.300 ms  n3 scan limit=100 detail=values: end (quorum, 2 of 3) after 1.900 ms
+  1422.700 ms  n1 get k: nothing (quorum, 2 of 3) after 0.400 ms
 
 # A skew that the coordinator knows does not shorten a lease.
 atomic n1 k put cat ttl=1s if=absent
 tick 900ms
 get n3 k
 ---
-   423.400 ms  n1 atomic k put cat ttl=1s if=absent: applied (quorum, 2 of 3) after 1.500 ms
-  1323.800 ms  n3 get k: cat (quorum, 2 of 3) after 0.400 ms
+  1424.200 ms  n1 atomic k put cat ttl=1s if=absent: applied (quorum, 2 of 3) after 1.500 ms
+  2324.600 ms  n3 get k: cat (quorum, 2 of 3) after 0.400 ms

@@ -34,4 +34,5 @@ get n1 color
 ---
    610.950 ms  n2 hears n1
    611.150 ms  n1 hears n2
-   620.950 ms  n1 get color: red (quorum, 2 of 3) after 0.400 ms
+  1610.550 ms  n2 marks n3 down
+  1810.750 ms  n1 get color: red (quorum, 2 of 3) after 1190.200 ms

@@ -11,7 +11,7 @@ restart n3
 restart n5
 crash n4
 restart n4
-tick 500ms
+tick 1500ms
 force_leave n2
 tick 40s
 delete n3 apple
@@ -36,21 +36,21 @@ get n3 apple level=all
   5500.550 ms  n1 put apple red: done (quorum, 2 of 3) after 0.550 ms
  38500.950 ms  n3 hears n1 n4 n5, n4 hears n1 n3 n5, n5 hears n1 n3 n4
  38501.150 ms  n1 hears n3 n5 n4
- 39001.650 ms  n1 lives in epoch 2
- 39001.850 ms  n3 lives in epoch 2
- 39001.850 ms  n4 lives in epoch 2
- 39001.850 ms  n5 lives in epoch 2
  39500.550 ms  n3 marks n2 down
  39500.550 ms  n5 marks n2 down
  39500.550 ms  n4 marks n2 down
- 39701.200 ms  n1 has read its data from the other owners
- 39901.550 ms  n4 has read its data from the other owners
- 39901.550 ms  n5 has read its data from the other owners
- 39901.550 ms  n3 has read its data from the other owners
- 40101.100 ms  n1 lives in epoch 3
- 40101.300 ms  n3 lives in epoch 3
- 40101.300 ms  n4 lives in epoch 3
- 40101.300 ms  n5 lives in epoch 3
- 79001.100 ms  n3 delete apple: done (quorum, 2 of 3) after 0.550 ms
- 84001.500 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms
-104001.900 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms
+ 40001.650 ms  n1 lives in epoch 2
+ 40001.850 ms  n3 lives in epoch 2
+ 40001.850 ms  n4 lives in epoch 2
+ 40001.850 ms  n5 lives in epoch 2
+ 40701.200 ms  n1 has read its data from the other owners
+ 40901.550 ms  n4 has read its data from the other owners
+ 40901.550 ms  n5 has read its data from the other owners
+ 40901.550 ms  n3 has read its data from the other owners
+ 41101.100 ms  n1 lives in epoch 3
+ 41101.300 ms  n3 lives in epoch 3
+ 41101.300 ms  n4 lives in epoch 3
+ 41101.300 ms  n5 lives in epoch 3
+ 80001.100 ms  n3 delete apple: done (quorum, 2 of 3) after 0.550 ms
+ 85001.500 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms
+105001.900 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms

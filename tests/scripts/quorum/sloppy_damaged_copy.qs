@@ -1,5 +1,5 @@
 # A copy that cannot be read may be one of two. It holds up a leave until that is forced.
-cluster nodes=6 n=3 seed=1 sloppy=on
+cluster nodes=6 n=3 sloppy=on seed=2
 tick 500ms
 crash n2
 crash n5

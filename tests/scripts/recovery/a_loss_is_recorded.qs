@@ -42,7 +42,7 @@ n4 runs, ready, epoch 2; sees n1 up, n2 up, n3 up, n5 up
 n4 counts late answers 4, refused for another epoch 1, refused for a higher ballot 1
 n4 reports that acknowledged writes may have been lost with the data of n1, n2
 
-tick 5s
+tick 7s
 get n4 k1
 status n4
 ---
@@ -51,6 +51,16 @@ status n4
  10001.300 ms  n2 lives in epoch 3
  10001.300 ms  n3 lives in epoch 3
  10001.300 ms  n4 lives in epoch 3
- 12016.100 ms  n4 get k1: one (quorum, 2 of 3) after 10.300 ms
-n4 runs, ready, epoch 3; sees n1 up, n2 up, n3 up, n5 up
+ 12402.800 ms  n4 has read its data from the other owners
+ 12402.800 ms  n5 has read its data from the other owners
+ 12403.250 ms  n3 has read its data from the other owners
+ 12602.600 ms  n1 has read its data from the other owners
+ 12602.600 ms  n2 has read its data from the other owners
+ 12803.300 ms  n1 lives in epoch 4
+ 12803.500 ms  n2 lives in epoch 4
+ 12803.500 ms  n3 lives in epoch 4
+ 12803.500 ms  n4 lives in epoch 4
+ 12803.500 ms  n5 lives in epoch 4
+ 14016.100 ms  n4 get k1: one (quorum, 2 of 3) after 10.300 ms
+n4 runs, ready, epoch 4; sees n1 up, n2 up, n3 up, n5 up
 n4 counts late answers 5, refused for another epoch 1, refused for a higher ballot 1

@@ -33,14 +33,14 @@ expect n5 holds color red
 ---
  10000.950 ms  n2 hears n1 n5
  10001.150 ms  n1 hears n2, n5 hears n2
- 10101.100 ms  n1 lives in epoch 2
- 10101.300 ms  n2 lives in epoch 2
- 10101.300 ms  n5 lives in epoch 2
  11000.550 ms  n2 marks n3 down
  11000.550 ms  n2 marks n4 down
- 12601.000 ms  n2 has read its data from the other owners
- 12601.250 ms  n1 has read its data from the other owners
- 12601.250 ms  n5 has read its data from the other owners
- 12801.100 ms  n1 lives in epoch 3
- 12801.300 ms  n2 lives in epoch 3
- 12801.300 ms  n5 lives in epoch 3
+ 11201.450 ms  n1 lives in epoch 2
+ 11201.650 ms  n2 lives in epoch 2
+ 11201.650 ms  n5 lives in epoch 2
+ 13701.000 ms  n2 has read its data from the other owners
+ 13701.250 ms  n1 has read its data from the other owners
+ 13701.250 ms  n5 has read its data from the other owners
+ 13901.100 ms  n1 lives in epoch 3
+ 13901.300 ms  n2 lives in epoch 3
+ 13901.300 ms  n5 lives in epoch 3

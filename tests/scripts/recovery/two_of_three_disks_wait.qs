@@ -45,11 +45,17 @@ n3 runs, ready, epoch 4; sees n1 up, n2 up
 n3 waits for late acknowledgements 1
 n3 reports that acknowledged writes may have been lost with the data of n1, n2
 
-tick 8s
+tick 11s
 atomic n3 lock/a put bob if=absent
 expect n3 holds lock/a bob
 ---
  24002.600 ms  n3 lives in epoch 5
  24002.800 ms  n1 lives in epoch 5
  24002.800 ms  n2 lives in epoch 5
- 26004.350 ms  n3 atomic lock/a put bob if=absent: applied (quorum, 2 of 3) after 1.500 ms
+ 26501.900 ms  n3 has read its data from the other owners
+ 26501.900 ms  n1 has read its data from the other owners
+ 26501.900 ms  n2 has read its data from the other owners
+ 26702.600 ms  n1 lives in epoch 6
+ 26702.800 ms  n2 lives in epoch 6
+ 26702.800 ms  n3 lives in epoch 6
+ 29004.350 ms  n3 atomic lock/a put bob if=absent: applied (quorum, 2 of 3) after 1.500 ms

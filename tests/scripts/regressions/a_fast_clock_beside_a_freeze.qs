@@ -21,16 +21,16 @@ get n2 k level=all
 ---
      0.400 ms  all nodes hear each other
   5000.550 ms  n1 put k first: done (quorum, 2 of 3) after 0.550 ms
-  5100.200 ms  n2 ignores n1, whose clock is 29999 ms ahead
-  5100.200 ms  n3 ignores n1, whose clock is 29999 ms ahead
+  5000.750 ms  n2 ignores n1, whose clock is 29999 ms ahead
+  5000.750 ms  n3 ignores n1, whose clock is 29999 ms ahead
+  7100.000 ms  n1 suspects n2, score 2.10
+  7100.000 ms  n1 suspects n3, score 2.10
   7100.000 ms  n2 suspects n1, score 2.10
   7100.000 ms  n3 suspects n1, score 2.10
-  7200.000 ms  n1 suspects n2, score 2.10
-  7200.000 ms  n1 suspects n3, score 2.10
+  8100.000 ms  n1 marks n2 down
+  8100.000 ms  n1 marks n3 down
   8100.000 ms  n2 marks n1 down
   8100.000 ms  n3 marks n1 down
-  8200.000 ms  n1 marks n2 down
-  8200.000 ms  n1 marks n3 down
  10000.550 ms  n1 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  10100.200 ms  n3 ignores n1, whose clock is 29999 ms ahead
  12100.000 ms  n3 suspects n2, score 2.10

@@ -42,17 +42,17 @@ keyspaces n1
   3023.498 ms  n3 add s1 -4: unknown after 3023.498 ms: too many replicas refused: 1 of 3 answered; n5: the deadline had passed
   3029.967 ms  n5 hears n4
   3030.068 ms  n2 hears n5
+  3033.618 ms  n5 hears n2
   3035.354 ms  n3 hears n2
   3039.140 ms  n3 hears n1
-  3046.484 ms  n5 hears n2
-  3148.573 ms  n3 lives in epoch 2
-  3153.423 ms  n2 lives in epoch 2
-  3153.431 ms  n1 lives in epoch 2
-  3168.607 ms  n4 lives in epoch 2
-  3177.118 ms  n5 lives in epoch 2
-  3211.030 ms  n3 lives in epoch 3
-  3215.814 ms  n1 lives in epoch 3
-  3221.487 ms  n4 lives in epoch 3
-  3221.688 ms  n2 lives in epoch 3
-  3231.005 ms  n5 lives in epoch 3
+  3157.837 ms  n3 lives in epoch 2
+  3161.278 ms  n2 lives in epoch 2
+  3168.169 ms  n4 lives in epoch 2
+  3172.613 ms  n5 lives in epoch 2
+  3200.146 ms  n1 lives in epoch 2
+  3295.095 ms  n3 lives in epoch 3
+  3295.443 ms  n1 lives in epoch 3
+  3296.734 ms  n4 lives in epoch 3
+  3309.469 ms  n5 lives in epoch 3
+  3317.289 ms  n2 lives in epoch 3
 n1 has refused s conflict=vector_clock w=one ttl=200ms: n3 holds keys with that prefix; choose another prefix, or delete the keys

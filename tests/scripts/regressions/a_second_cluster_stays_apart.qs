@@ -8,6 +8,7 @@ tick 5s
 resize 3
 tick 5s
 put n2 k first
+tick 10ms
 partition n1 | n2 n3
 crash n1
 restart n1 empty
@@ -49,7 +50,7 @@ expect n3 holds k first
  17001.100 ms  n3 suspects n1, score 2.00
  18000.300 ms  n2 marks n1 down
  18001.100 ms  n3 marks n1 down
- 20000.550 ms  n1 has read its data from the other owners
- 25000.700 ms  n1 put k second: done (quorum, 2 of 3) after 0.150 ms
- 30000.700 ms  n1 get k: not done after 0.000 ms: nodes of a later epoch have called this one as their member, and it does not know them; its log names them (`refused a link`). If they are of another cluster, stop them, remove the file `outdated` from the data folder, and restart this node. If it has lost its disk and founded a second cluster, move its data folder away, which keeps any writes that it has taken since, and start it again
- 30001.100 ms  n2 get k: first (quorum, 2 of 3) after 0.400 ms
+ 20010.550 ms  n1 has read its data from the other owners
+ 25010.700 ms  n1 put k second: done (quorum, 2 of 3) after 0.150 ms
+ 30010.700 ms  n1 get k: not done after 0.000 ms: nodes of a later epoch have called this one as their member, and it does not know them; its log names them (`refused a link`). If they are of another cluster, stop them, remove the file `outdated` from the data folder, and restart this node. If it has lost its disk and founded a second cluster, move its data folder away, which keeps any writes that it has taken since, and start it again
+ 30011.100 ms  n2 get k: first (quorum, 2 of 3) after 0.400 ms

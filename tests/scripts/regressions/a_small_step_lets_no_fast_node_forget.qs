@@ -16,36 +16,36 @@ tick 20s
 get n5 k level=all
 ---
      0.400 ms  all nodes hear each other
-  6000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
-  6000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
-  6000.200 ms  n5 ignores n1, whose clock is 3599999 ms ahead
-  6000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
-  6000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
-  6000.200 ms  n5 ignores n4, whose clock is 3599999 ms ahead
+  5000.400 ms  n2 ignores n4, whose clock is 3599999 ms ahead
+  5000.400 ms  n3 ignores n4, whose clock is 3599999 ms ahead
+  5000.400 ms  n5 ignores n4, whose clock is 3599999 ms ahead
+  5000.400 ms  n2 ignores n1, whose clock is 3599999 ms ahead
+  5000.400 ms  n3 ignores n1, whose clock is 3599999 ms ahead
+  5000.400 ms  n5 ignores n1, whose clock is 3599999 ms ahead
+  7100.000 ms  n1 suspects n2, score 2.10
+  7100.000 ms  n1 suspects n3, score 2.10
+  7100.000 ms  n1 suspects n5, score 2.10
   7100.000 ms  n2 suspects n1, score 2.10
   7100.000 ms  n2 suspects n4, score 2.10
   7100.000 ms  n3 suspects n1, score 2.10
   7100.000 ms  n3 suspects n4, score 2.10
+  7100.000 ms  n4 suspects n2, score 2.10
+  7100.000 ms  n4 suspects n3, score 2.10
+  7100.000 ms  n4 suspects n5, score 2.10
   7100.000 ms  n5 suspects n1, score 2.10
   7100.000 ms  n5 suspects n4, score 2.10
-  8100.000 ms  n1 suspects n2, score 2.10
-  8100.000 ms  n1 suspects n3, score 2.10
-  8100.000 ms  n1 suspects n5, score 2.10
+  8100.000 ms  n1 marks n2 down
+  8100.000 ms  n1 marks n3 down
+  8100.000 ms  n1 marks n5 down
   8100.000 ms  n2 marks n1 down
   8100.000 ms  n2 marks n4 down
   8100.000 ms  n3 marks n1 down
   8100.000 ms  n3 marks n4 down
-  8100.000 ms  n4 suspects n2, score 2.10
-  8100.000 ms  n4 suspects n3, score 2.10
-  8100.000 ms  n4 suspects n5, score 2.10
+  8100.000 ms  n4 marks n2 down
+  8100.000 ms  n4 marks n3 down
+  8100.000 ms  n4 marks n5 down
   8100.000 ms  n5 marks n1 down
   8100.000 ms  n5 marks n4 down
-  9100.000 ms  n1 marks n2 down
-  9100.000 ms  n1 marks n3 down
-  9100.000 ms  n1 marks n5 down
-  9100.000 ms  n4 marks n2 down
-  9100.000 ms  n4 marks n3 down
-  9100.000 ms  n4 marks n5 down
  35000.000 ms  n4 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  35000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  35000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead

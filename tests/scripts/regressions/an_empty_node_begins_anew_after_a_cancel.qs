@@ -24,14 +24,14 @@ get n2 k1 level=all
   1383.867 ms  n3 hears n1
   1384.067 ms  n1 hears n3
   3483.867 ms  n3 has read its data from the other owners
-  6002.824 ms  n1 lives in epoch 3
-  6003.024 ms  n2 lives in epoch 3
-  6083.867 ms  n3 lives in epoch 3
-  7860.000 ms  n1 get k1: not done after 0.000 ms: too many replicas refused: 0 of 2 answered; n1: this replica has an empty disk and reads its data from the others, which must run
-  7983.467 ms  n3 suspects n1, score 2.02
-  8083.467 ms  n3 suspects n2, score 2.08
-  8284.067 ms  n1 has read its data from the other owners
-  8983.467 ms  n3 marks n1 down
-  9083.467 ms  n3 marks n2 down
-  9860.400 ms  n1 get k1: nothing (all, 2 of 2) after 0.400 ms
-  9860.800 ms  n2 get k1: nothing (all, 2 of 2) after 0.400 ms
+  3484.623 ms  n2 lives in epoch 3
+  3484.823 ms  n1 lives in epoch 3
+  3583.867 ms  n3 lives in epoch 3
+  5483.467 ms  n3 suspects n1, score 2.02
+  5483.467 ms  n3 suspects n2, score 2.08
+  5700.600 ms  n1 has read its data from the other owners
+  6483.467 ms  n3 marks n1 down
+  6483.467 ms  n3 marks n2 down
+  7860.400 ms  n1 get k1: nothing (all, 2 of 2) after 0.400 ms
+  9860.800 ms  n1 get k1: nothing (all, 2 of 2) after 0.400 ms
+  9861.200 ms  n2 get k1: nothing (all, 2 of 2) after 0.400 ms

@@ -15,9 +15,9 @@ expect n1 holds a nothing
   2501.200 ms  n4 hears n1 n2 n3
   2501.400 ms  n1 hears n4, n2 hears n4, n3 hears n4
   4502.000 ms  n4 has read its data from the other owners
-  5600.800 ms  n1 lives in epoch 3
-  5601.000 ms  n2 lives in epoch 3
-  5601.000 ms  n3 lives in epoch 3
-  5601.000 ms  n4 lives in epoch 3
-  5900.600 ms  n2 put a old: done (quorum, 2 of 3) after 400.600 ms
+  5800.400 ms  n2 put a old: done (quorum, 2 of 3) after 300.400 ms
+  6100.200 ms  n1 lives in epoch 3
+  6100.400 ms  n2 lives in epoch 3
+  6100.400 ms  n3 lives in epoch 3
+  6100.400 ms  n4 lives in epoch 3
 a belongs to n4, n2, n3

@@ -12,8 +12,8 @@ put n3 color blue
 ---
      0.400 ms  all nodes hear each other
     10.550 ms  n1 put color red: done (quorum, 2 of 3) after 0.550 ms
-   100.200 ms  n3 ignores n2, whose clock is 549 ms ahead
+    10.550 ms  n3 ignores n2, whose clock is 549 ms ahead
+  2100.000 ms  n2 suspects n3, score 2.10
   2100.000 ms  n3 suspects n2, score 2.10
-  2200.000 ms  n2 suspects n3, score 2.10
   3011.100 ms  n3 ignores n2, whose clock is 549 ms ahead
   3011.100 ms  n3 put color blue: done (quorum, 2 of 3) after 0.550 ms

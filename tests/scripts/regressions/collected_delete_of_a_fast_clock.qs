@@ -19,8 +19,8 @@ get n1 k2 level=all
      9.402 ms  n2 hears n1
    500.150 ms  n2 delete k2: done (one, 1 of 3) after 0.150 ms
    500.500 ms  n1 put k2 v212: done (one, 1 of 3) after 0.150 ms
-   504.649 ms  n3 hears n1
-   506.444 ms  n1 hears n3
-   508.083 ms  n2 hears n1
-   509.656 ms  n1 hears n2
-  7006.801 ms  n1 get k2: nothing (all, 3 of 3) after 6.301 ms
+   505.294 ms  n3 hears n1
+   508.303 ms  n2 hears n1
+   509.320 ms  n1 hears n3
+   509.670 ms  n1 hears n2
+  7009.996 ms  n1 get k2: nothing (all, 3 of 3) after 9.496 ms

@@ -1,5 +1,5 @@
 # With W = 1 a damaged copy may be the only one. A read fails: it neither replaces it nor finds nothing.
-cluster nodes=1 n=1 seed=1
+cluster nodes=1 n=1 seed=2
 tick 10ms
 put n1 color red
 disk n1 rot

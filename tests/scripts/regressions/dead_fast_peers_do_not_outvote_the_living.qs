@@ -26,36 +26,36 @@ put n4 k v7 level=one
 tick 500ms
 ---
      0.400 ms  all nodes hear each other
-  6000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
-  6000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
-  6000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
-  6000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
-  6000.200 ms  n2 ignores n5, whose clock is 3599999 ms ahead
-  6000.200 ms  n3 ignores n5, whose clock is 3599999 ms ahead
+  5000.400 ms  n2 ignores n4, whose clock is 3599999 ms ahead
+  5000.400 ms  n3 ignores n4, whose clock is 3599999 ms ahead
+  5000.400 ms  n2 ignores n5, whose clock is 3599999 ms ahead
+  5000.400 ms  n3 ignores n5, whose clock is 3599999 ms ahead
+  5000.400 ms  n2 ignores n1, whose clock is 3599999 ms ahead
+  5000.400 ms  n3 ignores n1, whose clock is 3599999 ms ahead
+  7100.000 ms  n1 suspects n2, score 2.10
+  7100.000 ms  n1 suspects n3, score 2.10
   7100.000 ms  n2 suspects n1, score 2.10
   7100.000 ms  n2 suspects n4, score 2.10
   7100.000 ms  n2 suspects n5, score 2.10
   7100.000 ms  n3 suspects n1, score 2.10
   7100.000 ms  n3 suspects n4, score 2.10
   7100.000 ms  n3 suspects n5, score 2.10
-  8100.000 ms  n1 suspects n2, score 2.10
-  8100.000 ms  n1 suspects n3, score 2.10
+  7100.000 ms  n4 suspects n2, score 2.10
+  7100.000 ms  n4 suspects n3, score 2.10
+  7100.000 ms  n5 suspects n2, score 2.10
+  7100.000 ms  n5 suspects n3, score 2.10
+  8100.000 ms  n1 marks n2 down
+  8100.000 ms  n1 marks n3 down
   8100.000 ms  n2 marks n1 down
   8100.000 ms  n2 marks n4 down
   8100.000 ms  n2 marks n5 down
   8100.000 ms  n3 marks n1 down
   8100.000 ms  n3 marks n4 down
   8100.000 ms  n3 marks n5 down
-  8100.000 ms  n4 suspects n2, score 2.10
-  8100.000 ms  n4 suspects n3, score 2.10
-  8100.000 ms  n5 suspects n2, score 2.10
-  8100.000 ms  n5 suspects n3, score 2.10
-  9100.000 ms  n1 marks n2 down
-  9100.000 ms  n1 marks n3 down
-  9100.000 ms  n4 marks n2 down
-  9100.000 ms  n4 marks n3 down
-  9100.000 ms  n5 marks n2 down
-  9100.000 ms  n5 marks n3 down
+  8100.000 ms  n4 marks n2 down
+  8100.000 ms  n4 marks n3 down
+  8100.000 ms  n5 marks n2 down
+  8100.000 ms  n5 marks n3 down
  35000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  35000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
  35000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead

@@ -43,11 +43,6 @@ stored n2 k1
  15105.700 ms  n3 lives in epoch 2
  15105.700 ms  n4 lives in epoch 2
  15105.700 ms  n5 lives in epoch 2
- 15501.100 ms  n5 lives in epoch 3
- 15501.300 ms  n1 lives in epoch 3
- 15501.300 ms  n3 lives in epoch 3
- 15501.300 ms  n4 lives in epoch 3
- 15601.500 ms  n2 lives in epoch 3
  16100.000 ms  n3 marks n4 down
  16200.200 ms  n4 learns that n3 does not hear it
  18001.100 ms  n2 suspects n3, score 2.00
@@ -62,7 +57,7 @@ stored n2 k1
  19100.000 ms  n3 marks n2 down
  19100.000 ms  n4 marks n2 down
  19101.100 ms  n2 marks n1 down
- 21025.500 ms  n3 put k1 bob: not done after 1.100 ms: the key has another version than the one that was given
+ 21024.400 ms  n3 put k1 bob: not done after 0.000 ms: acknowledged writes may have been lost with the data of n1, n2. Linearizable keys that may have gone back are refused until an operator runs `quorate cluster recover`
  21100.200 ms  n3 hears n4
  21100.400 ms  n4 hears n3, n5 hears n2
  21100.600 ms  n2 hears n5
@@ -71,5 +66,20 @@ stored n2 k1
  21101.950 ms  n2 has read its data from the other owners
  21104.600 ms  n2 hears n1
  21104.800 ms  n1 hears n2
- 51025.900 ms  n4 get k1: ann (quorum, 2 of 3) after 0.400 ms
-n2 holds k1: ann (n4 at 13001.650 ms); record adf6
+ 21301.100 ms  n5 lives in epoch 3
+ 21301.300 ms  n1 lives in epoch 3
+ 21301.300 ms  n2 lives in epoch 3
+ 21301.300 ms  n3 lives in epoch 3
+ 21301.300 ms  n4 lives in epoch 3
+ 23701.700 ms  n4 has read its data from the other owners
+ 23701.700 ms  n5 has read its data from the other owners
+ 23702.150 ms  n3 has read its data from the other owners
+ 23901.700 ms  n1 has read its data from the other owners
+ 23905.000 ms  n2 has read its data from the other owners
+ 24005.500 ms  n1 lives in epoch 4
+ 24005.700 ms  n2 lives in epoch 4
+ 24005.700 ms  n3 lives in epoch 4
+ 24005.700 ms  n4 lives in epoch 4
+ 24005.700 ms  n5 lives in epoch 4
+ 51036.100 ms  n4 get k1: ann (quorum, 2 of 3) after 11.700 ms
+n2 holds k1: ann (n4 at 13001.650 ms); record 01d9

@@ -30,11 +30,11 @@ get n1 k
    150.568 ms  n5 hears n3
    150.579 ms  n2 hears n3
    151.205 ms  n5 hears n4
-  1462.889 ms  n4 add k 1: done (quorum, 2 of 3) after 462.889 ms
-  1883.348 ms  n1 add k 1: done (quorum, 2 of 3) after 883.348 ms
-  1883.348 ms  n1 add k 1: done (quorum, 2 of 3) after 883.348 ms
-  2485.571 ms  n3 add k 1: done (quorum, 2 of 3) after 1485.571 ms
-  2642.633 ms  n5 add k 1: done (quorum, 2 of 3) after 1642.633 ms
-  2792.176 ms  n2 add k 1: done (quorum, 2 of 3) after 1792.176 ms
-  2800.000 ms  settled
-  2950.582 ms  n1 get k: 6 (quorum, 2 of 3) after 150.582 ms
+  1464.012 ms  n4 add k 1: done (quorum, 2 of 3) after 464.012 ms
+  1822.585 ms  n5 add k 1: done (quorum, 2 of 3) after 822.585 ms
+  1989.394 ms  n2 add k 1: done (quorum, 2 of 3) after 989.394 ms
+  2381.403 ms  n3 add k 1: done (quorum, 2 of 3) after 1381.403 ms
+  3037.544 ms  n1 add k 1: done (quorum, 2 of 3) after 2037.544 ms
+  3037.544 ms  n1 add k 1: done (quorum, 2 of 3) after 2037.544 ms
+  3040.000 ms  settled
+  3190.507 ms  n1 get k: 6 (quorum, 2 of 3) after 150.507 ms

@@ -16,4 +16,5 @@ get n1 k1 level=all
     34.150 ms  n3 put k1 v88: done (quorum, 1 of 1) after 0.150 ms
     35.100 ms  n1 put k1 v92: done (quorum, 1 of 1) after 0.950 ms
     35.500 ms  n3 hears n1 n2 n4 n5
-    35.500 ms  n1 get k1: v92 (all, 1 of 1) after 0.400 ms
+    35.700 ms  n1 hears n3, n2 hears n3, n4 hears n3, n5 hears n3
+    35.700 ms  n1 get k1: v92 (all, 1 of 1) after 0.600 ms

@@ -36,21 +36,19 @@ get n4 k1 as=c3k1
      0.770 ms  n4 hears n2
      1.747 ms  n4 hears n3
    100.258 ms  n2 hears n5
-   301.859 ms  n1 hears n2
-   301.887 ms  n1 hears n4
-   301.921 ms  n1 hears n3
-   301.925 ms  n1 hears n5
+   301.866 ms  n1 hears n2
+   301.867 ms  n1 hears n3 n4
+   302.105 ms  n3 hears n1
    302.108 ms  n2 hears n1
-   302.136 ms  n4 hears n1
-   302.182 ms  n3 hears n1
-   302.580 ms  n5 hears n1
-   303.392 ms  n2 add k1 4: done (quorum, 3 of 5) after 2.492 ms
-   303.392 ms  n2 add k1 8: done (quorum, 3 of 5) after 2.012 ms
-   304.041 ms  n2 add k1 2: done (quorum, 3 of 5) after 0.649 ms
-   305.665 ms  n4 add k1 5: done (quorum, 3 of 5) after 5.665 ms
-   311.325 ms  n3 add k1 -6: done (quorum, 3 of 5) after 10.925 ms
-   311.325 ms  n3 add k1 -3: done (quorum, 3 of 5) after 10.425 ms
-   316.303 ms  n1 add k1 -4: done (quorum, 3 of 5) after 14.923 ms
-   316.303 ms  n1 add k1 7: done (quorum, 3 of 5) after 12.262 ms
-   356.368 ms  n5 add k1 -4: done (quorum, 3 of 5) after 56.368 ms
-   366.821 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.518 ms
+   302.153 ms  n4 hears n1
+   303.089 ms  n5 hears n1
+   303.441 ms  n2 add k1 4: done (quorum, 3 of 5) after 2.541 ms
+   303.441 ms  n2 add k1 8: done (quorum, 3 of 5) after 2.061 ms
+   304.079 ms  n2 add k1 2: done (quorum, 3 of 5) after 0.638 ms
+   306.345 ms  n3 add k1 -6: done (quorum, 3 of 5) after 5.945 ms
+   306.345 ms  n3 add k1 -3: done (quorum, 3 of 5) after 5.445 ms
+   311.326 ms  n4 add k1 5: done (quorum, 3 of 5) after 11.326 ms
+   321.354 ms  n1 add k1 -4: done (quorum, 3 of 5) after 19.974 ms
+   321.354 ms  n1 add k1 7: done (quorum, 3 of 5) after 17.275 ms
+   356.290 ms  n5 add k1 -4: done (quorum, 3 of 5) after 56.290 ms
+   371.906 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.552 ms

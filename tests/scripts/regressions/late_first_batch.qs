@@ -24,13 +24,13 @@ get n1 k2 level=all
      7.098 ms  n1 hears n3
      7.928 ms  n2 hears n4
      8.059 ms  n4 hears n3
-    28.818 ms  n3 put k2 v94: done (quorum, 2 of 3) after 8.818 ms
-   100.918 ms  n3 hears n5
-   101.238 ms  n4 hears n2
-   102.576 ms  n3 learns that n2 does not hear it
-   108.068 ms  n4 hears n5
-   203.629 ms  n5 hears n4
+    28.612 ms  n3 put k2 v94: done (quorum, 2 of 3) after 8.612 ms
+   102.804 ms  n3 hears n5
+   103.911 ms  n4 hears n2
+   104.630 ms  n3 learns that n2 does not hear it
+   107.141 ms  n4 hears n5
+   202.023 ms  n5 hears n4
   1000.000 ms  n2 marks n3 down
-  2028.818 ms  n2 hears n3
-  2029.018 ms  n3 hears n2
-  2029.768 ms  n1 get k2: v94 (all, 3 of 3) after 0.950 ms
+  2028.612 ms  n2 hears n3
+  2028.812 ms  n3 hears n2
+  2029.562 ms  n1 get k2: v94 (all, 3 of 3) after 0.950 ms

@@ -49,5 +49,5 @@ a belongs to n4, n2, n3
  76251.100 ms  n2 marks n1 down
  85251.500 ms  n1 hears n2 n3 n4, n2 hears n1
  85251.700 ms  n3 hears n1, n4 hears n1
- 85252.500 ms  n2 has read its data from the other owners
+ 85252.700 ms  n2 has read its data from the other owners
  95251.500 ms  n3 get a: nothing (all, 3 of 3) after 0.400 ms

@@ -59,12 +59,12 @@ get n1 k1 level=one as=c2k1
      3.656 ms  n1 hears n4
      3.700 ms  n2 hears n4, n3 hears n4, n5 hears n4
      4.206 ms  n1 put k1 v58: done (one, 1 of 5) after 3.606 ms
-     4.853 ms  n4 put k1 v107: done (one, 1 of 5) after 1.753 ms
      5.130 ms  n5 put k4 v28: done (one, 1 of 5) after 4.530 ms
      5.160 ms  n4 hears n1
-     6.772 ms  n1 put k1 v122: done (one, 1 of 5) after 1.472 ms
+     6.144 ms  n4 put k1 v107: done (one, 1 of 5) after 3.044 ms
+     6.712 ms  n1 put k1 v122: done (one, 1 of 5) after 1.412 ms
      9.930 ms  n3 put k1 v141: done (one, 1 of 5) after 2.830 ms
     12.611 ms  n5 put k1 v148: done (one, 1 of 5) after 3.511 ms
     17.347 ms  n4 put k1 v151: done (one, 1 of 5) after 2.736 ms
-    21.234 ms  n1 put k1 v154: done (one, 1 of 5) after 4.623 ms
-    24.234 ms  n1 get k1: v141 (one, 1 of 5) after 1.000 ms
+    21.424 ms  n1 put k1 v154: done (one, 1 of 5) after 4.813 ms
+    24.424 ms  n1 get k1: v141 (one, 1 of 5) after 1.000 ms

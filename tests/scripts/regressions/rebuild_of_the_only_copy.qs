@@ -14,6 +14,6 @@ get n1 k1 level=all
     34.556 ms  n1 hears n2
     39.283 ms  n3 hears n1
     40.377 ms  n3 hears n2
-    42.450 ms  n2 delete k1: unknown after 42.300 ms: too many replicas refused: 0 of 2 answered; n3: this replica cannot read its copy: input/output error
+    47.167 ms  n2 delete k1: unknown after 47.017 ms: too many replicas refused: 0 of 2 answered; n3: this replica cannot read its copy: input/output error
     50.959 ms  n2 hears n1
-  2027.188 ms  n1 get k1: nothing (all, 2 of 2) after 27.038 ms
+  2016.373 ms  n1 get k1: nothing (all, 2 of 2) after 16.223 ms

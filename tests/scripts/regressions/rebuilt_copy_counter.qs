@@ -1,6 +1,6 @@
 # A damaged copy is replaced by what the others hold. One of them was cut off, so 5 visits were
 # missing. n1 went on counting under its old actor, and peers took its total for an old one.
-cluster nodes=5 n=5 seed=1 conflict=crdt conflict.type=pn_counter handoff=none
+cluster nodes=5 n=5 conflict=crdt conflict.type=pn_counter handoff=none seed=10
 tick 10ms
 add n1 visits 10 level=all
 partition n1 n5 | n2 n3 n4

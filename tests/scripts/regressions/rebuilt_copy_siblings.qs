@@ -20,5 +20,5 @@ expect n1 holds cart bread eggs milk
     10.550 ms  n1 put cart milk: done (all, 3 of 3) after 0.550 ms
     11.100 ms  n1 put cart eggs: done (quorum, 2 of 3) after 0.550 ms
   5211.500 ms  n1 get cart: milk (one, 1 of 3) after 0.400 ms
-  6216.900 ms  n1 put cart bread: unknown after 0.400 ms: too many replicas refused: 0 of 3 answered; n1: this replica cannot read its copy: disk of n1: corrupt at byte 121: expected an entry with its checksum, found another one
+  6216.900 ms  n1 put cart bread: unknown after 0.400 ms: too many replicas refused: 0 of 3 answered; n1: this replica cannot read its copy: disk of n1: corrupt at byte 189: expected an entry with its checksum, found another one
   7530.400 ms  n1 get cart: siblings milk and eggs and bread (all, 3 of 3) after 1313.500 ms

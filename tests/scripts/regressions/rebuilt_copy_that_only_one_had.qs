@@ -1,5 +1,5 @@
 # Only the damaged disk may have held the value. A read of all copies must not wait for it for ever.
-cluster nodes=3 n=3 seed=1
+cluster nodes=3 n=3 seed=3
 tick 10ms
 partition n1 | n2 n3
 put n1 color red level=one

@@ -40,20 +40,20 @@ expect n2 holds k new
  10800.000 ms  n5 marks n1 down
  10800.000 ms  n5 marks n2 down
  10800.000 ms  n5 marks n3 down
- 15100.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
- 15100.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
+ 15000.400 ms  n2 ignores n1, whose clock is 3599999 ms ahead
+ 15000.400 ms  n3 ignores n1, whose clock is 3599999 ms ahead
  15100.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
  15100.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
  15100.200 ms  n2 ignores n5, whose clock is 3599999 ms ahead
  15100.200 ms  n3 ignores n5, whose clock is 3599999 ms ahead
+ 17100.000 ms  n1 suspects n2, score 2.10
+ 17100.000 ms  n1 suspects n3, score 2.10
  17100.000 ms  n2 suspects n1, score 2.10
  17100.000 ms  n3 suspects n1, score 2.10
- 17200.000 ms  n1 suspects n2, score 2.10
- 17200.000 ms  n1 suspects n3, score 2.10
+ 18100.000 ms  n1 marks n2 down
+ 18100.000 ms  n1 marks n3 down
  18100.000 ms  n2 marks n1 down
  18100.000 ms  n3 marks n1 down
- 18200.000 ms  n1 marks n2 down
- 18200.000 ms  n1 marks n3 down
  30000.000 ms  n1 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  30000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  30000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead

@@ -19,19 +19,19 @@ get n2 k level=all
 expect n2 holds k new
 ---
      0.400 ms  all nodes hear each other
-  1100.200 ms  n2 ignores n1, whose clock is 599999 ms ahead
-  1100.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
+  1000.400 ms  n2 ignores n1, whose clock is 599999 ms ahead
+  1000.400 ms  n3 ignores n1, whose clock is 599999 ms ahead
   3000.000 ms  n1 put k first: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
   3000.200 ms  n2 ignores n1, whose clock is 599999 ms ahead
   3000.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
+  3100.000 ms  n1 suspects n2, score 2.10
+  3100.000 ms  n1 suspects n3, score 2.10
   3100.000 ms  n2 suspects n1, score 2.10
   3100.000 ms  n3 suspects n1, score 2.10
-  3200.000 ms  n1 suspects n2, score 2.10
-  3200.000 ms  n1 suspects n3, score 2.10
+  4100.000 ms  n1 marks n2 down
+  4100.000 ms  n1 marks n3 down
   4100.000 ms  n2 marks n1 down
   4100.000 ms  n3 marks n1 down
-  4200.000 ms  n1 marks n2 down
-  4200.000 ms  n1 marks n3 down
  18000.000 ms  n1 put k second: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  19000.000 ms  n1 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  24000.550 ms  n2 put k new: done (quorum, 2 of 3) after 0.550 ms

@@ -18,4 +18,4 @@ expect n1 holds color nothing
   1011.100 ms  n1 delete color: done (all, 3 of 3) after 0.550 ms
   4011.500 ms  n3 hears n1 n2
   4011.700 ms  n1 hears n3, n2 hears n3
-  4112.050 ms  n1 get color: nothing (all, 3 of 3) after 0.950 ms
+  4111.500 ms  n1 get color: nothing (all, 3 of 3) after 0.400 ms

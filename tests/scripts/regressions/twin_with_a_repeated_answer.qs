@@ -28,7 +28,7 @@ expect replicas agree k4
     13.209 ms  n2 hears n4
     13.545 ms  n5 hears n4
     13.679 ms  n4 put k2 v1: done (quorum, 2 of 3) after 13.679 ms
-    18.726 ms  n1 put k3 v8: done (quorum, 2 of 3) after 5.047 ms
-    23.302 ms  n3 put k4 v9: done (quorum, 2 of 3) after 9.623 ms
-    43.302 ms  settled
-    43.816 ms  n1 get k4: v9 (all, 3 of 3) after 0.514 ms
+    22.615 ms  n3 put k4 v9: done (quorum, 2 of 3) after 8.936 ms
+    29.370 ms  n1 put k3 v8: done (quorum, 2 of 3) after 15.691 ms
+    42.615 ms  settled
+    43.180 ms  n1 get k4: v9 (all, 3 of 3) after 0.565 ms

@@ -18,32 +18,32 @@ tick 5s
 get n3 a level=all
 ---
      0.400 ms  all nodes hear each other
-   300.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
-   300.200 ms  n4 ignores n1, whose clock is 599999 ms ahead
-   300.200 ms  n3 ignores n2, whose clock is 599999 ms ahead
-   300.200 ms  n4 ignores n2, whose clock is 599999 ms ahead
+   200.400 ms  n3 ignores n2, whose clock is 599999 ms ahead
+   200.400 ms  n4 ignores n2, whose clock is 599999 ms ahead
+   200.400 ms  n3 ignores n1, whose clock is 599999 ms ahead
+   200.400 ms  n4 ignores n1, whose clock is 599999 ms ahead
 a belongs to n4, n2, n3
    400.000 ms  n2 put a old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
    400.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
    400.200 ms  n4 ignores n1, whose clock is 599999 ms ahead
    400.200 ms  n3 ignores n2, whose clock is 599999 ms ahead
    400.200 ms  n4 ignores n2, whose clock is 599999 ms ahead
+  2300.000 ms  n1 suspects n3, score 2.10
+  2300.000 ms  n1 suspects n4, score 2.10
+  2300.000 ms  n2 suspects n3, score 2.10
+  2300.000 ms  n2 suspects n4, score 2.10
   2300.000 ms  n3 suspects n1, score 2.10
   2300.000 ms  n3 suspects n2, score 2.10
   2300.000 ms  n4 suspects n1, score 2.10
   2300.000 ms  n4 suspects n2, score 2.10
-  2400.000 ms  n1 suspects n3, score 2.10
-  2400.000 ms  n1 suspects n4, score 2.10
-  2400.000 ms  n2 suspects n3, score 2.10
-  2400.000 ms  n2 suspects n4, score 2.10
+  3300.000 ms  n1 marks n3 down
+  3300.000 ms  n1 marks n4 down
+  3300.000 ms  n2 marks n3 down
+  3300.000 ms  n2 marks n4 down
   3300.000 ms  n3 marks n1 down
   3300.000 ms  n3 marks n2 down
   3300.000 ms  n4 marks n1 down
   3300.000 ms  n4 marks n2 down
-  3400.000 ms  n1 marks n3 down
-  3400.000 ms  n1 marks n4 down
-  3400.000 ms  n2 marks n3 down
-  3400.000 ms  n2 marks n4 down
  10400.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
  10400.200 ms  n4 ignores n1, whose clock is 599999 ms ahead
  10400.200 ms  n3 ignores n2, whose clock is 599999 ms ahead

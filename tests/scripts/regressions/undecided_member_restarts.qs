@@ -29,42 +29,45 @@ status n1
    309.637 ms  n1 lives in epoch 2
    310.162 ms  n2 hears n1
    310.413 ms  n1 hears n2
-  1525.309 ms  n2 has read its data from the other owners
-  1717.817 ms  n1 lives in epoch 3
-  1868.987 ms  n2 lives in epoch 3
-  6321.071 ms  n1 lives in epoch 4
-  6321.339 ms  n2 lives in epoch 4
-  6321.562 ms  n3 hears n1
-  6321.816 ms  n1 hears n3
-  6337.397 ms  n1 put k1 v2: done (quorum, 1 of 1) after 27.397 ms
-  6368.993 ms  n2 hears n3
-  6369.238 ms  n3 hears n2
-  7589.988 ms  n3 has read its data from the other owners
-  7831.475 ms  n1 lives in epoch 5
-  7831.725 ms  n3 lives in epoch 5
-  7831.745 ms  n2 lives in epoch 5
- 12323.952 ms  n1 lives in epoch 6
- 12324.212 ms  n3 lives in epoch 6
- 12324.255 ms  n2 lives in epoch 6
- 13791.134 ms  n3 has read its data from the other owners
- 13794.821 ms  n1 has read its data from the other owners
- 13801.056 ms  n2 has read its data from the other owners
- 14000.591 ms  n1 hears n2
- 14000.603 ms  n1 hears n3
- 14000.841 ms  n2 hears n1
+  1316.609 ms  n2 has read its data from the other owners
+  1522.065 ms  n1 lives in epoch 3
+  1569.564 ms  n2 lives in epoch 3
+  6322.289 ms  n1 lives in epoch 4
+  6322.536 ms  n2 lives in epoch 4
+  6331.289 ms  n1 put k1 v2: done (quorum, 1 of 1) after 21.289 ms
+  6369.114 ms  n2 hears n3
+  6369.371 ms  n3 hears n2
+  6407.569 ms  n1 hears n3
+  6407.829 ms  n3 hears n1
+  7555.661 ms  n3 has read its data from the other owners
+  7681.625 ms  n1 lives in epoch 5
+  7681.880 ms  n3 lives in epoch 5
+  7869.019 ms  n2 lives in epoch 5
+ 12336.435 ms  n1 lives in epoch 6
+ 12336.701 ms  n3 lives in epoch 6
+ 12368.988 ms  n2 lives in epoch 6
+ 14000.600 ms  n1 hears n3
+ 14000.837 ms  n3 hears n1
+ 14023.976 ms  n2 has read its data from the other owners
  14040.500 ms  n2 hears n1 n3, n3 hears n1 n2
  14040.700 ms  n1 hears n2 n3
- 14113.986 ms  n1 lives in epoch 7
- 14114.186 ms  n2 lives in epoch 7
- 14114.186 ms  n2 has read its data from the other owners
- 14114.186 ms  n3 lives in epoch 7
- 14114.186 ms  n3 has read its data from the other owners
- 14568.868 ms  n3 lives in epoch 8
- 14569.068 ms  n1 lives in epoch 8
- 14569.068 ms  n2 lives in epoch 8
- 15063.678 ms  n1 has read its data from the other owners
- 15098.690 ms  n1 lives in epoch 9
- 15098.890 ms  n2 lives in epoch 9
- 15098.890 ms  n3 lives in epoch 9
-n1 runs, ready, epoch 9; sees n2 up, n3 up
-n1 counts comparisons of records 16, late answers 2, refused for the storage 5
+ 14118.713 ms  n1 lives in epoch 7
+ 14118.913 ms  n2 lives in epoch 7
+ 14118.913 ms  n2 has read its data from the other owners
+ 14118.913 ms  n3 lives in epoch 7
+ 14118.913 ms  n3 has read its data from the other owners
+ 15049.762 ms  n1 has read its data from the other owners
+ 15133.797 ms  n1 lives in epoch 8
+ 15133.997 ms  n2 lives in epoch 8
+ 15133.997 ms  n3 lives in epoch 8
+ 15152.425 ms  n3 lives in epoch 9
+ 15152.625 ms  n1 lives in epoch 9
+ 15152.625 ms  n2 lives in epoch 9
+ 16603.506 ms  n2 has read its data from the other owners
+ 16603.817 ms  n1 has read its data from the other owners
+ 16607.013 ms  n3 has read its data from the other owners
+ 16708.339 ms  n1 lives in epoch 10
+ 16708.539 ms  n2 lives in epoch 10
+ 16708.539 ms  n3 lives in epoch 10
+n1 runs, ready, epoch 10; sees n2 up, n3 up
+n1 counts comparisons of records 15, late answers 4, refused for the storage 2, unchanged 3

@@ -17,9 +17,10 @@ expect n3 holds k1 v172
 ---
      0.400 ms  all nodes hear each other
     56.350 ms  n4 delete k1: done (quorum, 2 of 3) after 54.350 ms
-   602.750 ms  n3 put k1 v172: done (one, 1 of 3) after 0.150 ms
-   602.750 ms  n3 learns that n4 does not hear it
-   602.950 ms  n4 hears n3
-   603.000 ms  n3 hears n1 n2 n4 n5
+   603.000 ms  n3 hears n1 n2 n5
    603.200 ms  n1 hears n3, n2 hears n3, n5 hears n3
-   653.150 ms  n1 get k1: v172 (all, 3 of 3) after 0.400 ms
+   655.550 ms  n3 put k1 v172: done (one, 1 of 3) after 52.950 ms
+   655.550 ms  n3 learns that n4 does not hear it
+   655.550 ms  n3 hears n4
+   655.750 ms  n4 hears n3
+   706.500 ms  n1 get k1: v172 (all, 3 of 3) after 0.950 ms

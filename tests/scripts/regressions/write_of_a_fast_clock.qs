@@ -17,19 +17,19 @@ get n2 k level=all
 expect n1 holds k new2
 ---
      0.400 ms  all nodes hear each other
-   300.200 ms  n2 ignores n1, whose clock is 599999 ms ahead
-   300.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
+   200.400 ms  n2 ignores n1, whose clock is 599999 ms ahead
+   200.400 ms  n3 ignores n1, whose clock is 599999 ms ahead
    400.000 ms  n1 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
    400.200 ms  n2 ignores n1, whose clock is 599999 ms ahead
    400.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
+  2300.000 ms  n1 suspects n2, score 2.10
+  2300.000 ms  n1 suspects n3, score 2.10
   2300.000 ms  n2 suspects n1, score 2.10
   2300.000 ms  n3 suspects n1, score 2.10
-  2400.000 ms  n1 suspects n2, score 2.10
-  2400.000 ms  n1 suspects n3, score 2.10
+  3300.000 ms  n1 marks n2 down
+  3300.000 ms  n1 marks n3 down
   3300.000 ms  n2 marks n1 down
   3300.000 ms  n3 marks n1 down
-  3400.000 ms  n1 marks n2 down
-  3400.000 ms  n1 marks n3 down
  10400.200 ms  n2 ignores n1, whose clock is 599999 ms ahead
  10400.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
  10400.550 ms  n2 put k new1: done (quorum, 2 of 3) after 0.550 ms

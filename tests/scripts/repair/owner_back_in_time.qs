@@ -32,4 +32,4 @@ k2 belongs to n6, n2, n4
   8100.000 ms  n5 marks n4 down
   8100.000 ms  n6 marks n4 down
   9000.000 ms  n2 marks n4 down
-  9010.550 ms  n1 put k2 v: done (quorum, 2 of 3) after 4010.550 ms
+  9200.350 ms  n1 put k2 v: done (quorum, 2 of 3) after 4200.350 ms

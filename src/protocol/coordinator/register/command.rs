@@ -24,6 +24,9 @@ use quorate_api::room::change_bytes;
 use quorate_api::{Failure, Reply};
 use quorate_strategies::conflict::{Answer, Change, Payload};
 
+const HIDDEN: &str = "the key's value may only seem expired, since the clock has stepped or the \
+    machine has restarted; a conditional write must wait until its TTL has really passed";
+
 pub enum Action {
     Get,
     /// A get whose context is also the version of a delete.
@@ -108,7 +111,7 @@ impl Command {
     /// The reply, if it would leave the register unchanged.
     pub fn read(&self, ctx: &mut StepContext, mut register: Register) -> Option<Reply> {
         let (reply, _) = self.apply(ctx, &mut register)?;
-        (!register.is_changed()).then_some(reply)
+        (!register.is_changed() && !register.is_hidden).then_some(reply)
     }
 
     /// Takes part in a round. The reply holds once the round's value is chosen. None: it was not
@@ -145,9 +148,20 @@ impl Command {
             Action::Repair => Ok(()),
             _ => register.expire(ctx),
         };
-        let writes = register.writes;
+        let (writes, was_hidden) = (register.writes, register.is_hidden);
         let reply = expired.and_then(|()| self.act(ctx, register)).transpose()?;
+        if was_hidden && register.is_changed() && self.is_conditional() {
+            register.hide();
+            return Some((Reply::Failed(Failure::Overloaded { what: HIDDEN.to_string() }), false));
+        }
         Some((reply.unwrap_or_else(Reply::Failed), register.writes > writes))
+    }
+
+    /// Whether a value may keep it from writing.
+    fn is_conditional(&self) -> bool {
+        self.expected.is_some()
+            || matches!(&self.action, Action::Atomic(it) if it.is_conditional())
+            || matches!(self.action, Action::Restore { .. })
     }
 
     fn act(

@@ -2,7 +2,8 @@
 //!
 //! Every reply must be that of a sequential register, in an order that respects real time. So no
 //! increment is lost or doubled, and an expired value never returns. A value expires at its time,
-//! give or take the largest clock error so far, so a lease has one holder.
+//! give or take the largest clock error so far, so a lease has one holder. A step of a clock ends
+//! no earlier value, but may hide it from requests that do not depend on it.
 //!
 //! A call of unknown outcome takes effect before any acknowledged write that was sent after its
 //! failure, or never: that write has a higher ballot.
@@ -27,6 +28,9 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Record};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+
+/// Nodes overlook small steps, and compare their clocks only to within a round trip.
+const NOISE_MS: u64 = 1_000;
 
 /// The tag of a read of the disks. No request has it.
 const DISKS: ClientTag = 0;
@@ -54,6 +58,10 @@ struct Call {
     excuse: Option<Excuse>,
     /// It is a restore that must find a value or a tombstone, unless data was lost.
     is_idle: bool,
+    /// Its coordinator has reported a hidden value.
+    may_hide: bool,
+    /// Values from before the first time end only by the second one. Both are since 1970.
+    unstepped_ms: Span,
 }
 
 impl Call {
@@ -74,6 +82,8 @@ impl Call {
             default_ttls_ms: [default_ttl_ms].into(),
             excuse: None,
             is_idle: false,
+            may_hide: false,
+            unstepped_ms: (0, u64::MAX),
         }
     }
 }
@@ -132,6 +142,10 @@ impl Calls {
         self.calls.entry(tag).and_modify(|it| it.default_ttls_ms.extend([ttl_ms]));
     }
 
+    pub fn may_hide(&mut self, tag: ClientTag) {
+        self.calls.entry(tag).and_modify(|it| it.may_hide = true);
+    }
+
     pub fn replied(
         &mut self,
         tag: ClientTag,
@@ -144,6 +158,10 @@ impl Calls {
         let earliest_us = (WALL_START_US + call.sent.at_us).saturating_sub(skew.behind_us);
         call.clock = (earliest_us / 1_000, (WALL_START_US + now_us + skew.ahead_us) / 1_000);
         call.lead_ms = (skew.behind_us + skew.ahead_us).div_ceil(1_000);
+        if let Some(us) = skew.stepped_us {
+            call.unstepped_ms =
+                ((WALL_START_US + us) / 1_000, (WALL_START_US + now_us) / 1_000 + NOISE_MS);
+        }
         match (reply, &call.sent.request.operation) {
             (Reply::Failed(Failure::OtherVersion { context }), _)
             | (Reply::Written { context, .. }, Operation::Delete) => {

@@ -148,6 +148,9 @@ impl Checker {
         let is_void = matches!(failure, Some(Failure::Disconnected { .. }))
             && self.predates_purge(world, sent);
         let is_busy = |prefix| failure.is_some() && self.linearizable.were_busy(prefix, sent.at_us);
+        let is_put_off = matches!(failure, Some(Failure::Overloaded { .. }))
+            && !sent.request.operation.is_read()
+            && self.clocks.may_have_hidden(sent);
         let always = first([
             (Excuse::LostNodes, world.has_lost(node)),
             (Excuse::RemovedNodes, knows_only_removed_nodes(world, node)),
@@ -157,6 +160,7 @@ impl Checker {
             (Excuse::Dropped, is_void),
             (Excuse::TightLimits, is_paxos && self.has_slow_disks(sent)),
             (Excuse::OldRelease, is_inactive),
+            (Excuse::WrongClock, is_put_off),
         ]);
         // A proposal needs a place at each owner twice.
         let places = self.config.cluster.limits.in_flight;

@@ -3,7 +3,9 @@
 use super::Checker;
 use super::availability::Part;
 use crate::WALL_START_US;
+use crate::scenario::{SentRequest, Statement};
 use crate::world::World;
+use quorate_protocol::storage::PASSED;
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
 
@@ -18,6 +20,8 @@ const UNBOUNDED_US: u64 = u64::MAX / 8;
 pub struct Skew {
     pub behind_us: u64,
     pub ahead_us: u64,
+    /// Set while every error has been a step that no node may trust yet: the time of the first.
+    pub stepped_us: Option<u64>,
 }
 
 #[derive(Default)]
@@ -27,16 +31,46 @@ pub struct Clocks {
     frozen: BTreeMap<NodeId, u64>,
     /// The length of all earlier freezes.
     frozen_us: u64,
+    /// When a clock was first set.
+    first_set_us: Option<u64>,
+    /// A node may have taken a wrong clock for right.
+    is_trusted: bool,
+    /// When each node last hid a value that only a step had ended.
+    pub hid_us: BTreeMap<NodeId, u64>,
 }
 
 impl Clocks {
     pub fn note(&mut self, world: &World) {
-        let (true_us, Skew { behind_us, ahead_us }) =
+        let (true_us, Skew { behind_us, ahead_us, .. }) =
             (WALL_START_US + world.now_us(), &mut self.skew);
         for now in world.ids().filter_map(|id| world.now_of(id)) {
             *behind_us = true_us.saturating_sub(now.wall_us).max(*behind_us);
             *ahead_us = now.wall_us.saturating_sub(true_us).max(*ahead_us);
         }
+        let grace_us = u64::from(world.config().cluster.timing.grace_ms()) * 1_000;
+        let is_young = |us: &u64| !self.is_trusted && world.now_us() < us + grace_us;
+        self.skew.stepped_us = self.first_set_us.filter(is_young);
+    }
+
+    /// A drift is no step, and a disk that does not tell the time of its last run shows none.
+    pub fn apply(&mut self, world: &World, statement: &Statement) {
+        let knows_time = |id| world.disk(id).is_ok_and(|it| matches!(it.get(&PASSED), Ok(Some(_))));
+        self.is_trusted |= match *statement {
+            Statement::ClockOffset { node, .. } => {
+                self.first_set_us.get_or_insert(world.now_us());
+                world.node(node).is_none() && !knows_time(node) || world.is_paused(node)
+            }
+            Statement::Start { node, options } => {
+                self.first_set_us.is_some() && (options.empty || !knows_time(node))
+            }
+            Statement::ClockDrift { .. } => true,
+            _ => false,
+        };
+    }
+
+    /// Whether the coordinator of a request may have hidden its value.
+    pub fn may_have_hidden(&self, sent: &SentRequest) -> bool {
+        self.hid_us.get(&sent.request.node).is_some_and(|us| *us >= sent.at_us)
     }
 
     pub fn freeze(&mut self, now_us: u64, node: NodeId) {
@@ -89,7 +123,7 @@ impl Checker {
     }
 
     pub(super) fn clock_error(&self, world: &World, key: &[u8]) -> ClockError {
-        let Clocks { skew, frozen, frozen_us } = &self.clocks;
+        let Clocks { skew, frozen, frozen_us, .. } = &self.clocks;
         // A node that was frozen takes old messages for so much younger.
         let frozen_us = frozen_us + frozen.values().map(|us| world.now_us() - us).sum::<u64>();
         let is_foreign = self.has_foreign_context(key);

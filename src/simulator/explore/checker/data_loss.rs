@@ -273,7 +273,7 @@ mod tests {
             data_loss.of(&[ONE, NodeId(2)], 1_000),
             Lost { unnoticed: 1, ..Lost::default() }
         );
-        let options = StartOptions { empty: true, restored: false, epoch: None };
+        let options = StartOptions { empty: true, ..StartOptions::default() };
         data_loss.apply(20, &Statement::Start { node: ONE, options });
         assert_eq!(data_loss.of(&[ONE, NodeId(2)], 1_000), Lost::default());
         assert_eq!(

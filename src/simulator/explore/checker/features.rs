@@ -29,6 +29,7 @@ impl Checker {
         self.note([
             (Rebuild, emptied.is_some()),
             (Snapshot, matches!(statement, Statement::Start { options, .. } if options.restored)),
+            (Image, matches!(statement, Statement::Start { options, .. } if options.image)),
             (Search, is_founder && world.files.found.is_some()),
             (PowerCut, matches!(statement, Statement::Crash { how: Crash::PowerCut, .. })),
             (Partition, matches!(statement, Statement::Partition(_))),

@@ -9,6 +9,7 @@ use super::clocks::Skew;
 use super::cuts::{Cuts, Gap};
 use super::invariant::{Invariant, Violation};
 use super::plain::PlainHistory;
+use super::records::accepted;
 use crate::explore::coverage::Tally;
 use crate::explore::excuses::{Check, Excuse};
 use crate::scenario::{SentRequest, Stored};
@@ -50,22 +51,20 @@ fn decided(world: &World, key: &[u8]) -> Option<Record> {
         Stored::Damaged(_) => None,
     };
     let all: Vec<(NodeId, Record)> = world.owners(key).iter().map(read).collect::<Option<_>>()?;
-    // A context begins with two big-endian ballots: the promised one and that of the value.
-    let ballot = |it: &Record| it.context().get(16..32).unwrap_or(&[0; 16]).to_vec();
-    let latest = all.iter().map(|it| &it.1).max_by_key(|it| ballot(it))?;
+    let latest = all.iter().map(|it| &it.1).max_by_key(|it| accepted(it))?;
     let votes = |id: NodeId| {
         world.is_in_latest_epoch(id)
             && world.node(id).is_some_and(|it| !it.is_purging() && !it.lacks(key))
             && world.loss().is_none_or(|it| !it.affects(world.owners(key)))
     };
     // A stripped value has expired at the time 1. It is gone once all owners have that record.
-    let is_stripped = |it: &Record| ballot(it) == ballot(latest) && it.ends_at_ms() == Some(1);
+    let is_stripped = |it: &Record| accepted(it) == accepted(latest) && it.ends_at_ms() == Some(1);
     if all.iter().any(|it| is_stripped(&it.1)) {
         return all.iter().all(|(id, it)| it == latest && votes(*id)).then(Record::default);
     }
     let holds = |(id, record): &&(NodeId, Record)| {
         // A record of the key's former keyspace may have no ballot either.
-        (ballot(record), State::of(record)) == (ballot(latest), State::of(latest)) && votes(*id)
+        (accepted(record), State::of(record)) == (accepted(latest), State::of(latest)) && votes(*id)
     };
     (all.iter().filter(holds).count() > all.len() / 2).then(|| latest.clone())
 }
@@ -201,6 +200,13 @@ impl Histories {
     pub fn allow_ttl(&mut self, sent: &SentRequest, ttl_ms: Option<u64>) {
         if let Some(history) = self.keys.get_mut(&sent.request.key) {
             history.calls.allow_ttl(sent.tag, ttl_ms);
+        }
+    }
+
+    /// The request may have missed a value that has expired only by a step of a clock.
+    pub fn may_hide(&mut self, sent: &SentRequest) {
+        if let Some(history) = self.keys.get_mut(&sent.request.key) {
+            history.calls.may_hide(sent.tag);
         }
     }
 

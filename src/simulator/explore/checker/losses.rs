@@ -6,16 +6,20 @@
 //!                                                                               are cut
 //! ```
 //!
+//! When the loss ends, most owners of such a key must have the latest value that any has.
 //! In turn, a cluster must not ask for an operator unless so many disks were lost.
 
+use super::records::{accepted, stored};
 use super::{Checker, Invariant, RECOVERY_US, Violation};
 use crate::explore::coverage::Feature;
-use crate::explore::excuses::Excuse;
-use crate::scenario::SentRequest;
+use crate::explore::excuses::{Check, Excuse, first};
+use crate::scenario::{DiskFault, SentRequest, Statement};
 use crate::world::World;
 use quorate_api::Operation;
 use quorate_api::loss::Loss;
 use quorate_protocol::topology::SYSTEM_PREFIX;
+use quorate_strategies::NodeId;
+use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub struct Losses {
@@ -25,6 +29,10 @@ pub struct Losses {
     recorded_us: Option<u64>,
     /// When a disk last waited for an operator.
     unadmitted_us: Option<u64>,
+    /// When one was last acknowledged, and when it ended.
+    acknowledged_us: u64,
+    ended_us: Option<u64>,
+    snapshots_us: BTreeMap<NodeId, u64>,
 }
 
 impl Checker {
@@ -44,6 +52,9 @@ impl Checker {
         let before = std::mem::replace(&mut self.losses.in_force, world.loss().cloned());
         if let Some(loss) = world.loss() {
             self.marks.insert("a possible loss was recorded");
+            if before.is_none_or(|it| it.acknowledged_in.is_none()) {
+                self.losses.acknowledged_us = world.now_us();
+            }
             let whole = loss.nodes.iter().find(|id| !self.data_loss.since(**id, 0));
             let text = |id| format!("a loss names {id}, which has never lost data");
             return whole
@@ -54,8 +65,52 @@ impl Checker {
         let is_affected = |key: &[u8]| before.iter().any(|it| it.affects(world.owners(key)));
         for key in Vec::from_iter(keys.filter(|key| is_affected(key))) {
             self.cut(world, &key, Excuse::Consent, 0);
+            self.check_latest(world, &key)?;
         }
+        self.losses.ended_us = Some(world.now_us());
         Ok(())
+    }
+
+    fn check_latest(&mut self, world: &World, key: &[u8]) -> Result<(), Violation> {
+        let (owners, since_us) = (world.owners(key), self.losses.acknowledged_us);
+        let excuse = first([
+            (Excuse::SecondCluster, world.may_have_forked),
+            (Excuse::Split, world.recoveries.has_split),
+            (Excuse::MembersChange, world.is_moving()),
+            (Excuse::Dropped, self.keyspaces.was_purged(key)),
+            (Excuse::LostCopies, owners.iter().any(|id| self.data_loss.since(*id, since_us))),
+        ]);
+        let ballot =
+            |id: &NodeId| stored(world, *id, key).as_ref().map(accepted).unwrap_or_default();
+        let latest = owners.iter().map(ballot).max();
+        let holders = owners.iter().filter(|id| Some(ballot(id)) == latest).count();
+        if !self.tally.is_due(Check::RecoveredKeys, excuse) || 2 * holders > owners.len() {
+            return Ok(());
+        }
+        let key = key.escape_ascii();
+        let text = format!("a loss has ended, and most owners lack the latest value of `{key}`");
+        Err(Violation::new(Invariant::Durability, text))
+    }
+
+    /// A snapshot from before the end of a loss may bring back what the operator has given up.
+    pub(super) fn note_snapshots(&mut self, world: &World, statement: &Statement) {
+        match *statement {
+            Statement::Disk { node, fault: DiskFault::Snapshot } => {
+                self.losses.snapshots_us.insert(node, world.now_us());
+            }
+            Statement::Start { node, options } if options.restored => {
+                let taken_us = self.losses.snapshots_us.get(&node).copied();
+                let is_over = world.loss().is_some_and(|it| it.acknowledged_in.is_some());
+                if taken_us.is_some() && (is_over || taken_us <= self.losses.ended_us) {
+                    let keys =
+                        self.linearizable.keys().filter(|it| world.owners(it).contains(&node));
+                    for key in Vec::from_iter(keys.cloned()) {
+                        self.cut(world, &key, Excuse::Consent, 0);
+                    }
+                }
+            }
+            _ => {}
+        }
     }
 
     /// This asks every node, so it is done for statements and replies only.

@@ -4,7 +4,7 @@ use super::{Checker, Invariant, Violation};
 use crate::scenario::{Expect, Observer, SentRequest, Statement};
 use crate::world::{SimOutput, World};
 use quorate_api::{Failure, Reply};
-use quorate_protocol::{Event, storage};
+use quorate_protocol::{Branch, Event, storage};
 use std::ops::Bound::Excluded;
 
 /// Queues are checked every so many events.
@@ -19,6 +19,7 @@ fn mark(output: &SimOutput) -> Option<&'static str> {
             Event::Paused { .. } => "a node had paused",
             Event::TooLarge { .. } => "the copies of a key were too large to be merged",
             Event::Bootstrapped => "a node read its data from the others",
+            Event::OutdatedDisk => "a node found that its disk had gone back",
             Event::NewerSelfSeen { .. } => "a node heard of a later incarnation of itself",
             _ => return None,
         },
@@ -91,6 +92,9 @@ impl Observer for Checker {
         self.marks.extend(mark(output));
         match *output {
             SimOutput::Event { event: Event::TooLarge { .. }, .. } => self.has_oversized_key = true,
+            SimOutput::Event { event: Event::Reached(Branch::HidValue), node } => {
+                self.clocks.hid_us.insert(node, world.now_us());
+            }
             SimOutput::Event { event: Event::Bootstrapped, node } => {
                 self.faulty.rebuilds(node, world.now_us());
                 self.note_refills(world);
@@ -109,9 +113,10 @@ impl Observer for Checker {
     fn on_event(&mut self, world: &World) -> Result<(), String> {
         self.events += 1;
         self.sequence += 1;
-        self.follow_recoveries(world);
+        let checked = self.follow_recoveries(world);
         self.follow_epochs(world);
-        let checked = self.follow_losses(world).and_then(|()| self.check_deadlines(world));
+        let checked = checked.and(self.follow_losses(world));
+        let checked = checked.and_then(|()| self.check_deadlines(world));
         let mut checked = checked.and_then(|()| self.follow_keyspaces(world));
         if checked.is_ok() && self.events.is_multiple_of(QUEUE_CHECK_EVERY) {
             checked = self.check_queues(world).and_then(|()| check_storm(world));

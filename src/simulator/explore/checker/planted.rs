@@ -177,6 +177,21 @@ fn a_stripped_lease_that_returns_and_a_stale_sum_of_a_folded_counter_are_found()
 }
 
 #[test]
+fn a_step_of_the_clocks_excuses_only_reads_of_a_hidden_lease() {
+    let after = |stepped: &[u8], last: &str| {
+        let steps = String::from_iter(stepped.iter().map(|it| format!("clock n{it} offset=+9s; ")));
+        broken(&format!(
+            "cluster nodes=3 linearizable=k; tick 1s; get n1 k; \
+             atomic n1 k put ann ttl=8s if=absent as=old; get n1 k; {steps}tick 1s; {last}"
+        ))
+    };
+    let found = Some(Invariant::Linearizability);
+    assert_eq!(after(&[1, 2, 3], "get n2 k; atomic n2 k put bob if=absent"), None);
+    assert_eq!(after(&[1, 2, 3], "atomic n2 k put bob if=absent as=stale"), found);
+    assert_eq!(after(&[2], "get n2 k2 as=old; get n2 k as=stale"), found);
+}
+
+#[test]
 fn an_increment_that_asks_a_counter_for_its_number_must_count() {
     let text = "cluster nodes=3 conflict=crdt conflict.type=pn_counter; add n1 k 1; \
                 get n1 k as=old; atomic n2 k increment 5; get n1 k as=LAST";
@@ -203,6 +218,15 @@ fn two_lost_disks_of_three_hide_nothing_before_or_after() {
     let event = "crash n2; crash n3; tick 2s; restart n2 empty; restart n3 empty; get n1 k/a &";
     let counts = is_found_around("consent=1s", event);
     assert!(causes(&counts, Check::LinearizableAvailability).contains(&Excuse::AwaitsConsent));
+}
+
+#[test]
+fn a_snapshot_from_before_a_loss_hides_nothing_before_or_after() {
+    is_found_around(
+        "consent=1s",
+        "disk n1 snapshot; crash n1; crash n2; tick 2s; restart n1 empty; restart n2 empty; \
+         tick 20s; crash n1; tick 2s; restart n1 image; tick 10s",
+    );
 }
 
 /// Five nodes, of which these lose their disks after `before`.

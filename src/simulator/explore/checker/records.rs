@@ -19,3 +19,8 @@ pub fn versions_of<'a>(record: &'a Record, value: &'a Bytes) -> impl Iterator<It
     let has_value = move |it: &Sibling| it.live_at(0).is_some_and(|payload| payload.value == value);
     record.siblings().filter(has_value).map(|sibling| record.share(sibling.version))
 }
+
+/// The ballot of a register's value. A context begins with the promised one, in big-endian order.
+pub fn accepted(record: &Record) -> [u8; 16] {
+    record.context().get(16..).and_then(<[u8]>::first_chunk).copied().unwrap_or_default()
+}

@@ -1,21 +1,26 @@
 //! Checks that a recovery keeps what it guarantees, and that lost nodes change nothing afterwards.
 //!
-//! A key is checked as if nothing had happened if every majority of its owners has a survivor, all
-//! its requests had waited for a majority, and no disk has failed besides. The histories of other
-//! keys with a lost owner are cut. Requests to lost nodes are left out of the histories, so a value
-//! of theirs that turns up is a phantom, unless a survivor may have met them.
+//! When it ends, the owners of each key must have all that any survivor had when it began.
+//!
+//! Besides, a key is checked as if nothing had happened if every majority of its owners has a
+//! survivor, all its requests had waited for a majority, and no disk has failed. The histories of
+//! other keys with a lost owner are cut. Requests to lost nodes are left out of the histories, so a
+//! value of theirs that turns up is a phantom, unless a survivor may have met them.
 
 use super::cuts::FOR_GOOD;
 use super::data_loss::Lost;
+use super::records::{accepted, stored};
 use super::{Checker, Invariant, NEVER_US, RECOVERY_US, Violation, has_result};
 use crate::explore::coverage::Feature;
-use crate::explore::excuses::{Check, Excuse};
+use crate::explore::excuses::{Check, Excuse, first};
 use crate::scenario::{SentRequest, Statement};
 use crate::world::World;
 use bytes::Bytes;
 use quorate_api::{Level, Operation, Outcome, Reply};
 use quorate_config::Replication;
 use quorate_protocol::{ClientTag, Node};
+use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -30,6 +35,8 @@ pub struct Recoveries {
     /// The keys of which lost nodes may have more than the survivors, and the writes among those
     /// requests that no history has yet.
     left_behind: BTreeMap<Bytes, Vec<SentRequest>>,
+    /// What each survivor had of the keys with a lost owner, and when.
+    kept: BTreeMap<Bytes, Vec<(NodeId, Record, u64)>>,
     /// When a recovery was last in progress.
     busy_us: Option<u64>,
 }
@@ -42,9 +49,9 @@ impl Recoveries {
 }
 
 impl Checker {
-    pub(super) fn follow_recoveries(&mut self, world: &World) {
+    pub(super) fn follow_recoveries(&mut self, world: &World) -> Result<(), Violation> {
         if !world.recoveries.is_ordered {
-            return;
+            return Ok(());
         }
         if self.recoveries.seen < world.recoveries.all.len() {
             self.recoveries.seen = world.recoveries.all.len();
@@ -55,6 +62,47 @@ impl Checker {
         if self.events.is_multiple_of(16) && world.is_recovering() {
             self.recoveries.busy_us = Some(world.now_us());
         }
+        if !self.recoveries.kept.is_empty() && !world.is_moving() {
+            for (key, kept) in std::mem::take(&mut self.recoveries.kept) {
+                self.check_kept(world, &key, &kept)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn check_kept(
+        &mut self,
+        world: &World,
+        key: &Bytes,
+        kept: &[(NodeId, Record, u64)],
+    ) -> Result<(), Violation> {
+        let since_us = kept.iter().map(|it| it.2).min().unwrap_or(world.now_us());
+        let mut survivors = world.ids().filter(|id| !world.has_lost(*id));
+        let has_lost = |id| self.data_loss.since(id, since_us) || self.data_loss.is_given_up(id);
+        let excuse = first([
+            (Excuse::Split, world.recoveries.has_split),
+            (Excuse::Dropped, self.keyspaces.was_purged(key)),
+            (Excuse::LostCopies, survivors.any(has_lost)),
+        ]);
+        if !self.tally.is_due(Check::RecoveredKeys, excuse) {
+            return Ok(());
+        }
+        let held =
+            Vec::from_iter(world.owners(key).iter().filter_map(|it| stored(world, *it, key)));
+        let is_kept = |record: &Record| match self.config.cluster.is_linearizable(key) {
+            true => held.iter().map(accepted).max().unwrap_or_default() >= accepted(record),
+            false => {
+                let resolver = self.resolver(key);
+                let all = held.iter().cloned().reduce(|all, it| resolver.merge(&all, &it));
+                all.is_some_and(|all| resolver.merge(&all, record) == all)
+            }
+        };
+        // A survivor that was given up later has taken its copy along.
+        let Some((id, ..)) = kept.iter().find(|it| !world.has_lost(it.0) && !is_kept(&it.1)) else {
+            return Ok(());
+        };
+        let text = format!("a recovery has lost what {id} had of `{}`", key.escape_ascii());
+        Err(Violation::new(Invariant::Durability, text))
     }
 
     fn weigh_losses(&mut self, world: &World) {
@@ -79,7 +127,13 @@ impl Checker {
                     lost <= owners.len() / 2 && is_strict && !is_weak && self.has_whole_disks(world)
                 }
             };
-            if !self.tally.is_due(Check::RecoveredKeys, (!is_spared).then_some(Excuse::Recovery)) {
+            if lost > 0 {
+                let survivors = world.ids().filter(|id| world.has_member(*id));
+                let copy = |id| Some((id, stored(world, id, &key)?, world.now_us()));
+                let kept = Vec::from_iter(survivors.filter_map(copy));
+                self.recoveries.kept.entry(key.clone()).or_default().extend(kept);
+            }
+            if !is_spared {
                 self.harm(world, key);
             } else if !is_paxos {
                 self.recoveries.spared.insert(key);

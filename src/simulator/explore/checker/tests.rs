@@ -63,7 +63,7 @@ impl Fake {
         let forgetful = DataLoss::new(Durability::Memory);
         let honest = std::mem::replace(&mut self.observer.data_loss, forgetful);
         for node in self.world.ids() {
-            let options = StartOptions { empty: true, restored: false, epoch: None };
+            let options = StartOptions { empty: true, ..StartOptions::default() };
             self.observer.data_loss.apply(self.world.now_us(), &Statement::Start { node, options });
         }
         assert_eq!(self.reply(sent, Reply::Written { context: token, stand_ins: 0 }), None);
@@ -124,7 +124,7 @@ fn a_copy_on_a_disk_that_was_lost_proves_nothing_once_that_is_reported() {
         let write = fake.put("value", None);
         fake.acknowledge(&write, numbers(&[hybrid_time(10), 1]));
         for node in [1, 2].map(NodeId) {
-            let options = StartOptions { empty: true, restored: false, epoch: None };
+            let options = StartOptions { empty: true, ..StartOptions::default() };
             fake.observer.apply(&fake.world, &Statement::Start { node, options });
         }
         if is_reported {

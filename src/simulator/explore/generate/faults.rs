@@ -82,7 +82,7 @@ impl Generator {
     pub fn start(&mut self, node: NodeId, empty: bool) {
         self.add(Statement::Start {
             node,
-            options: StartOptions { empty, restored: false, epoch: None },
+            options: StartOptions { empty, ..StartOptions::default() },
         });
     }
 

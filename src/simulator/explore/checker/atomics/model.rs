@@ -6,7 +6,7 @@ use crate::scenario::atomic::report;
 use bytes::Bytes;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Report, Status, Update};
 use quorate_api::{Operation, Reply};
-use quorate_strategies::conflict::Record;
+use quorate_strategies::conflict::{LOGICAL_BITS, Record};
 
 /// The earliest and the latest possible time, in milliseconds since 1970.
 pub type Span = (u64, u64);
@@ -29,6 +29,11 @@ impl State {
         };
         let end = shown.payload.expires_at_ms.map_or(NEVER, |ms| (ms, ms));
         State { value: Some((shown.payload.value, end)), version: Some(shown.version.0) }
+    }
+
+    /// A version begins with its timestamp.
+    fn written_ms(&self) -> Option<u64> {
+        Some((u64::from_be_bytes(*self.version.as_ref()?.first_chunk()?) >> LOGICAL_BITS) / 1_000)
     }
 
     fn bytes(&self) -> Option<&Bytes> {
@@ -84,12 +89,31 @@ impl Call {
     pub fn successors(&self, state: &State) -> Vec<State> {
         let end = state.value.as_ref().map_or(NEVER, |it| it.1);
         let live = (self.clock.0 <= end.1).then(|| state.clone());
-        let expired = (self.clock.1 > end.0).then(State::default);
-        let mut all = Vec::new();
-        for before in live.into_iter().chain(expired) {
-            all.extend(self.default_ttls_ms.iter().flat_map(|ms| self.apply(before.clone(), *ms)));
+        let after = |before: State| {
+            self.default_ttls_ms.iter().flat_map(move |ms| self.apply(before.clone(), *ms))
+        };
+        let mut all = Vec::from_iter(live.into_iter().flat_map(after));
+        if self.clock.1 <= end.0 {
+            return all;
+        }
+        // A call without a reply may have hidden it.
+        let (may_hide, mut expired) =
+            (self.may_hide || self.reply.is_none(), after(State::default()).peekable());
+        if self.may_hide && self.only_observes() && expired.peek().is_some() {
+            all.push(state.clone());
+        }
+        let is_early = state.written_ms().is_some_and(|ms| ms < self.unstepped_ms.0)
+            && self.unstepped_ms.1 <= end.0;
+        if !is_early || may_hide && !self.only_observes() && !self.is_conditional() {
+            all.extend(expired);
         }
         all
+    }
+
+    fn is_conditional(&self) -> bool {
+        self.sent.context.is_some()
+            || matches!(&self.sent.request.operation, Operation::Atomic(it)
+                if it.condition != Condition::Always)
     }
 
     fn apply(&self, state: State, default_ttl_ms: Option<u64>) -> Vec<State> {
@@ -104,7 +128,7 @@ impl Call {
             Operation::Restore(record) => {
                 return Vec::from_iter(state.value.is_none().then(|| State::of(record)));
             }
-            _ => return Vec::from_iter(self.reads(&state).then_some(state)),
+            _ => return Vec::from_iter(self.reads(&state).then(|| self.with_version(state))),
         };
         let (may_match, may_differ) = match (&self.sent.context, &state.version) {
             (None, _) => (true, false),
@@ -137,6 +161,13 @@ impl Call {
         };
         let results = self.results(&atomic, &state, default_ttl_ms).into_iter();
         results.filter(|_| may_match).filter_map(fits).collect()
+    }
+
+    /// A read tells the version of a value whose writer was not told.
+    fn with_version(&self, state: State) -> State {
+        let Some(Reply::Read(answer)) = &self.reply else { return state };
+        let shown = answer.values.first().map(|it| it.version.0.clone());
+        State { version: state.version.or(shown), ..state }
     }
 
     fn reads(&self, state: &State) -> bool {

@@ -14,7 +14,8 @@ fn judge(calls: &Calls) -> Verdict {
 
 /// Each step begins at its time, in milliseconds, and ends within that millisecond.
 fn is_right(skew_ms: u64, steps: &[(u64, Step)]) -> bool {
-    let (mut calls, skew) = (Calls::default(), Skew { behind_us: 0, ahead_us: skew_ms * 1_000 });
+    let (mut calls, skew) =
+        (Calls::default(), Skew { ahead_us: skew_ms * 1_000, ..Skew::default() });
     for (tag, (ms, (atomic, reply))) in (1..).zip(steps) {
         let request = ClientRequest::new(NodeId(1), "k", atomic.clone().into());
         calls.sent(&SentRequest { tag, request, context: None, at_us: ms * 1_000 }, ms * 2, None);
