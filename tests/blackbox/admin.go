@@ -73,6 +73,7 @@ func (n *node) metric(ctx context.Context, series string) (float64, error) {
 type conditions struct {
 	Links []link `json:"links,omitempty"`
 	Disk  object `json:"disk,omitempty"`
+	Clock object `json:"clock,omitempty"`
 }
 
 type link struct {

@@ -31,7 +31,9 @@ var faults = []fault{
 	{"lossy-links", lossyLinks},
 	{"overload", overload},
 	{"full-disk", fillDisks},
+	{"clock-step", stepClocks},
 	{"wipe-one", wipeOne},
+	{"roll-back", rollBack},
 	{"wipe-owners", wipeOwners},
 	{"wipe-most", wipeMost},
 }

@@ -56,7 +56,7 @@ func (n *node) start(flags []string) error {
 		defer close(exited)
 		command.Wait()
 		status := command.ProcessState.Sys().(syscall.WaitStatus)
-		if !n.killed.Load() || status.Signal() != syscall.SIGKILL {
+		if !n.killed.Load() || status.Signal() != syscall.SIGKILL && !command.ProcessState.Success() {
 			n.abort(fmt.Errorf("%v ended by itself (%v); see %s.log", n, command.ProcessState, n.data))
 		}
 	}()
@@ -64,12 +64,14 @@ func (n *node) start(flags []string) error {
 }
 
 // kill returns once the process has gone. It also ends one that is paused.
-func (n *node) kill() {
+func (n *node) kill() { n.end(syscall.SIGKILL) }
+
+func (n *node) end(signal syscall.Signal) {
 	if n.process == nil {
 		return
 	}
 	n.listens.Store(false)
 	n.killed.Store(true)
-	n.process.Kill()
+	n.process.Signal(signal)
 	<-n.exited
 }

@@ -1,4 +1,4 @@
-// The faults that restart nodes on empty data folders.
+// The faults that restart nodes on empty data folders, or on earlier copies of them.
 
 package main
 
@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"syscall"
 	"time"
 )
 
@@ -52,7 +53,32 @@ func silence(ctx context.Context, c *cluster, n *node) error {
 // wipeOne empties any node. Of the two other owners of one of its ranges, the laggard has missed
 // writes, and the holder is silent at first. So a vote of the empty node would lose those writes.
 func wipeOne(ctx context.Context, c *cluster, random *rand.Rand) (effect, error) {
+	return replaceOne(ctx, c, random, pick(random, c.nodes, 1, 1), func() error { return nil })
+}
+
+// rollBack does the same with a copy from before those writes. The node had stopped in an orderly
+// way, so only its peers can tell that the copy is old.
+func rollBack(ctx context.Context, c *cluster, random *rand.Rand) (effect, error) {
 	victims := pick(random, c.nodes, 1, 1)
+	data := victims[0].data
+	victims[0].end(syscall.SIGTERM)
+	err := os.CopyFS(data+".copy", os.DirFS(data))
+	if err == nil {
+		err = start(ctx, victims)
+	}
+	if err == nil {
+		err = c.awaitReady(ctx)
+	}
+	if err != nil {
+		return effect{}, err
+	}
+	return replaceOne(ctx, c, random, victims, func() error { return os.Rename(data+".copy", data) })
+}
+
+// replaceOne removes the folder of one node, and lets `fill` put another one there.
+func replaceOne(
+	ctx context.Context, c *cluster, random *rand.Rand, victims []*node, fill func() error,
+) (effect, error) {
 	victim, w := victims[0], c.clients
 	owners := c.ring.ownersBeside(victim)
 	partners := pick(random, others(owners, victims), 2, 2)
@@ -61,6 +87,9 @@ func wipeOne(ctx context.Context, c *cluster, random *rand.Rand) (effect, error)
 	witnesses, err := w.witnesses(c.ring.exactlyOn(owners))
 	if err == nil {
 		err = wipeBehind(ctx, c, random, laggard, victims, witnesses)
+	}
+	if err == nil {
+		err = fill()
 	}
 	if err == nil {
 		err = silence(ctx, c, holder)
