@@ -43,7 +43,18 @@ impl Findings<'_> {
             return Availability { state, summary, details: Vec::new() };
         };
         let details = details.iter().map(|it| sentence(it)).collect();
-        Availability { state, summary: sentence(&format!("{what}: {why}")), details }
+        let summary = sentence(&format!("{what}: {why}{}", self.repairs()));
+        Availability { state, summary, details }
+    }
+
+    /// Whether a read needs a replica that takes no writes depends on the key's past.
+    fn repairs(&self) -> String {
+        let unwritable =
+            self.witnesses.iter().filter(|it| it.condition.is_full || it.condition.is_read_only);
+        match &Vec::from_iter(unwritable.map(|it| it.id))[..] {
+            [] => String::new(),
+            ids => format!("; a read can also fail if it must repair a copy on {}", nodes(ids)),
+        }
     }
 
     fn failing(&self, clauses: Vec<String>) -> (String, Vec<String>) {
@@ -63,20 +74,21 @@ impl Findings<'_> {
                 if rest.clone().all(is_spared) { kinds(rest.clone()) } else { "the others" };
             what += &format!(", but {subject} work at {}", levels(rest));
         }
-        let unwritable =
-            self.witnesses.iter().filter(|it| it.condition.is_full || it.condition.is_read_only);
-        let ids = Vec::from_iter(unwritable.map(|it| it.id));
-        if !ids.is_empty() {
-            details.push(format!("a read can fail if it must repair a copy on {}", nodes(&ids)));
-        }
         let by_level = grouped(self.named.iter().map(|it| (it.level, it.fails)));
         let working = by_level.iter().filter(|it| it.1.iter().all(|it| *it == Extent::None));
         let working = Vec::from_iter(working.map(|it| format!("`{}`", it.0)));
         if !working.is_empty() {
             let has_locks = self.layout.keyspaces.iter().any(|it| it.linearizable);
             let unless = if has_locks { ", unless its key is linearizable" } else { "" };
+            let through = match self.coordinators.len() < self.witnesses.len() {
+                true => {
+                    let ids = Vec::from_iter(self.coordinators.iter().map(|it| it.id));
+                    format!(" through {}", nodes(&ids))
+                }
+                false => String::new(),
+            };
             details.push(format!(
-                "a request works if it names level {}{unless}",
+                "a request works{through} if it names level {}{unless}",
                 list(&working, "or")
             ));
         }

@@ -232,7 +232,8 @@ fn compare(seed: u64) -> Option<Availability> {
     let is_impaired = |it: &(NodeId, &Node)| it.1.condition() != Default::default();
     let is_rough = setup.contains("sloppy=on") && members(&world).iter().any(is_impaired);
     // A linearizable key that was streamed needs a repair at its first read.
-    let may_need_repair = said.details.iter().any(|it| it.contains("if it must repair"))
+    let may_need_repair = said.state == State::Failing
+        && said.summary.contains("if it must repair")
         && faults.iter().any(|it| it == "join" || it.starts_with("empty"));
     for asked in requests(&world, &named) {
         let Some(expected) = said_share(&said, asked) else { continue };
