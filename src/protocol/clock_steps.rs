@@ -20,6 +20,9 @@ const LEAST_US: u64 = 100_000;
 const ROUND_TRIP_US: u64 = 500_000;
 /// The pause between two questions doubles up to this.
 const MOST_PAUSE_US: u64 = 60_000_000;
+/// A clock that is wrong after a boot has usually been set by then. An hour of refused writes after
+/// each night would do more harm than the rest.
+const BOOT_US: u64 = 120_000_000;
 /// The oldest of more steps are joined.
 const MOST_STEPS: usize = 8;
 
@@ -27,8 +30,10 @@ const MOST_STEPS: usize = 8;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Expiry {
     Live,
-    /// It has expired only if a step was right.
-    Hidden,
+    /// It has expired only if a step was right. While it `is_guarded`, no write may build on that.
+    Hidden {
+        is_guarded: bool,
+    },
     Final,
 }
 
@@ -38,6 +43,7 @@ struct Step {
     size_us: u64,
     /// The monotonic time from which it has lasted.
     since_us: u64,
+    is_boot: bool,
 }
 
 #[derive(Default)]
@@ -58,13 +64,22 @@ impl ClockSteps {
     }
 
     pub fn forward(&mut self, now: Now, size_us: u64) {
+        self.add(now, size_us, false);
+    }
+
+    /// The machine was off for so long, if its clock is right.
+    pub fn booted(&mut self, now: Now, size_us: u64) {
+        self.add(now, size_us, true);
+    }
+
+    fn add(&mut self, now: Now, size_us: u64, is_boot: bool) {
         if size_us < LEAST_US {
             return;
         }
         if self.all.len() == MOST_STEPS {
             self.all[0].size_us += self.all.remove(0).size_us;
         }
-        self.all.push(Step { to_us: now.wall_us, size_us, since_us: now.mono_us });
+        self.all.push(Step { to_us: now.wall_us, size_us, since_us: now.mono_us, is_boot });
         (self.moved_us, self.ask_at_us, self.pause_us) = (now.mono_us, 0, LEAST_US);
     }
 
@@ -143,12 +158,15 @@ impl ClockSteps {
         if !is_past(0) {
             return Expiry::Live;
         }
-        let skipped = self.all.iter().map(|it| it.size_us.min(it.to_us.saturating_sub(written_us)));
-        let skipped_us: u64 = skipped.sum();
+        let skipped = |it: &Step| it.size_us.min(it.to_us.saturating_sub(written_us));
+        let guards = |it: &&Step| !it.is_boot || now.mono_us < it.since_us + BOOT_US;
+        let skipped_us: u64 = self.all.iter().map(skipped).sum();
         if is_past(skipped_us) {
             Expiry::Final
         } else if self.lead_us + LEAST_US < skipped_us && is_past(self.lead_us) {
-            Expiry::Hidden
+            Expiry::Hidden {
+                is_guarded: !is_past(self.all.iter().filter(guards).map(skipped).sum()),
+            }
         } else {
             Expiry::Live
         }
@@ -157,10 +175,11 @@ impl ClockSteps {
 
 #[cfg(test)]
 mod tests {
-    use super::Expiry::{Final, Hidden, Live};
+    use super::Expiry::{Final, Live};
     use super::*;
 
     const S: u64 = 1_000_000;
+    const HIDDEN: Expiry = Expiry::Hidden { is_guarded: true };
 
     fn at(mono_s: u64, wall_s: u64) -> Now {
         Now { mono_us: mono_s * S, wall_us: wall_s * S }
@@ -181,7 +200,7 @@ mod tests {
     #[test]
     fn a_step_hides_earlier_values_until_their_time_has_passed() {
         let mut steps = stepped();
-        assert_eq!([at(1, 110), at(9, 118)].map(|it| lease(&steps, it)), [Hidden, Final]);
+        assert_eq!([at(1, 110), at(9, 118)].map(|it| lease(&steps, it)), [HIDDEN, Final]);
         assert_eq!(steps.expiry(at(3, 112), 110 * S, 111_000), Final, "a later value");
         steps.back(at(2, 102), 9 * S);
         assert_eq!((lease(&steps, at(2, 102)), steps.total_us()), (Live, 0));
@@ -196,7 +215,7 @@ mod tests {
             lease(&steps, now)
         };
         assert_eq!([after(2, 111, 0), after(2, 102, 0)], [Final, Live]);
-        assert_eq!([after(2, 111, 9), after(1, 111, 0)], [Hidden, Hidden]);
+        assert_eq!([after(2, 111, 9), after(1, 111, 0)], [HIDDEN, HIDDEN]);
     }
 
     #[test]
@@ -208,6 +227,14 @@ mod tests {
             steps.total_us()
         });
         assert_eq!(totals, [9 * S, 0]);
+    }
+
+    #[test]
+    fn a_boot_holds_writes_back_for_two_minutes_and_hides_values_for_longer() {
+        let mut steps = ClockSteps::default();
+        steps.booted(at(0, 9_000), 8_900 * S);
+        let after = |mono_s| steps.expiry(at(mono_s, 9_000 + mono_s), 100 * S, 3_700_000);
+        assert_eq!([119, 120].map(after), [HIDDEN, Expiry::Hidden { is_guarded: false }]);
     }
 
     #[test]

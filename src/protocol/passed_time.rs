@@ -95,14 +95,17 @@ impl PassedTime {
     /// be ahead by `doubt_us`.
     pub fn resume(&mut self, (age, uptime): (Age, Uptime), doubt_us: u64, now: Now) {
         self.uptime = uptime;
-        let passed_us = match age {
+        let since = |passed_us| now.wall_us.saturating_sub(passed_us);
+        match age {
             Age::AsOf { boot, booted_us, .. } if boot == uptime.boot && boot != 0 => {
-                booted_us.saturating_add(uptime.offset_us + now.mono_us)
+                let passed_us = booted_us.saturating_add(uptime.offset_us + now.mono_us);
+                self.steps.forward(now, since(passed_us));
             }
-            Age::AsOf { seconds, .. } => seconds.saturating_mul(1_000_000),
-            _ => now.wall_us.saturating_sub(doubt_us),
-        };
-        self.steps.forward(now, now.wall_us.saturating_sub(passed_us));
+            Age::AsOf { seconds, .. } => {
+                self.steps.booted(now, since(seconds.saturating_mul(1_000_000)));
+            }
+            _ => self.steps.booted(now, doubt_us),
+        }
     }
 
     /// Adds the time to a commit, if it has advanced.

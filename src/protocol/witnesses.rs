@@ -79,6 +79,7 @@ pub(crate) struct Witnesses {
     /// `latest` may not be durable yet. 0: this node keeps no marks.
     marks: Marks,
     syncs_all: bool,
+    has_run: bool,
     durable: u64,
     /// The marks that are being saved. 0: that one proves nothing any more.
     unsaved: VecDeque<u64>,
@@ -96,13 +97,15 @@ pub(crate) struct Witnesses {
 }
 
 impl Witnesses {
-    /// Unless the engine `syncs_all` commits, only those get a mark that ask for an fsync.
-    pub fn new(mut marks: Marks, syncs_all: bool, now: Now) -> Witnesses {
+    /// Unless the engine `syncs_all` commits, only the first one gets a mark, and those that ask
+    /// for an fsync. Without `marks`, no node has run on the disk.
+    pub fn new(marks: Option<Marks>, syncs_all: bool, now: Now) -> Witnesses {
+        let (has_run, mut marks) = (marks.is_some(), marks.unwrap_or_default());
         let (durable, last) = (marks.latest, marks.latest.max(FIRST_MARK));
         marks.latest = last.max(now.wall_us);
         marks.gaps.drain(..marks.gaps.len().saturating_sub(MOST_GAPS - 1));
         marks.gaps.push([last, marks.latest + 1]);
-        Witnesses { marks, syncs_all, durable, ..Witnesses::default() }
+        Witnesses { marks, syncs_all, has_run, durable, ..Witnesses::default() }
     }
 
     /// The disk is read anew, so no earlier commit matters.
@@ -115,8 +118,8 @@ impl Witnesses {
     /// Adds a mark to the effects of a step, which begin at `first`, if their commit needs one.
     #[inline]
     pub fn mark(&mut self, now: Now, first: usize, out: &mut Vec<Effect>) {
-        // The peers must learn that this node has run on another disk.
-        let takes_any = self.syncs_all || !self.are_gaps_saved && self.marks.gaps.is_empty();
+        // The peers must learn of each run that has followed a copy of the disk.
+        let takes_any = self.syncs_all || self.has_run && !self.are_gaps_saved;
         let counts = |it: &Effect| match it {
             Effect::Save { key, .. } | Effect::Remove { key, .. } if takes_any => {
                 *key != storage::PEER_MARKS

@@ -11,8 +11,8 @@
 //! coordinator's own wall clock. So a known skew makes a lease longer rather than shorter.
 //!
 //! A value that only a [step](crate::clock_steps) of that clock has ended is *hidden*: requests see
-//! none, but it stays, and a write that it may have stopped is refused. The round still has it
-//! accepted again, since a renewal may be on its way.
+//! none, but it stays, and a write that would build on its absence is refused. The round still has
+//! it accepted again, since a renewal may be on its way.
 //!
 //! # The version of a delete
 //!
@@ -57,6 +57,8 @@ pub struct Register {
     /// An owner may hold the value of an earlier attempt, which this round must overrule.
     pub overrules: bool,
     is_hidden: bool,
+    /// Only a blind write may replace the hidden value.
+    is_guarded: bool,
 }
 
 impl Register {
@@ -73,6 +75,7 @@ impl Register {
             written_bytes: 0,
             overrules: false,
             is_hidden: false,
+            is_guarded: false,
         }
     }
 
@@ -128,7 +131,8 @@ impl Register {
         let written_us = if self.is_changed() { u64::MAX } else { time >> LOGICAL_BITS };
         match ctx.passed_time.steps.expiry(ctx.now, written_us, ms) {
             Expiry::Live => {}
-            Expiry::Hidden => {
+            Expiry::Hidden { is_guarded } => {
+                self.is_guarded = is_guarded;
                 ctx.reached(Branch::HidValue);
                 self.hide();
             }

@@ -63,8 +63,7 @@ impl Node {
             return;
         }
         let has_run = disk.marks.is_some();
-        self.witnesses =
-            Witnesses::new(disk.marks.take().unwrap_or_default(), disk.suits_paxos, now);
+        self.witnesses = Witnesses::new(disk.marks.take(), disk.suits_paxos, now);
         match disk.data {
             Data::Lost | Data::Unused => self.witnesses.start_over(),
             _ if has_run && self.membership.watchers().next().is_some() => {

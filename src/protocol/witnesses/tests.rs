@@ -10,12 +10,12 @@ fn on_day(day: u64) -> Now {
 }
 
 fn start(disk: &Disk, day: u64) -> Witnesses {
-    Witnesses::new(Marks::read(|key| disk.get(key).cloned()), true, on_day(day))
+    Witnesses::new(Some(Marks::read(|key| disk.get(key).cloned())), false, on_day(day))
 }
 
 /// Commits a record, and returns the mark that the node may tell afterwards.
 fn commit(node: &mut Witnesses, disk: &mut Disk) -> u64 {
-    let mut out = vec![Effect::note("record".into(), Bytes::new())];
+    let mut out = vec![Effect::note(storage::SYNCED, Bytes::new())];
     node.mark(on_day(0), 0, &mut out);
     node.seal();
     for effect in out {
@@ -60,7 +60,7 @@ fn the_marks_keep_their_bytes() {
         ("ngaps".into(), b"\0\0\x01\0\0\0\0\0\0\x06\x23\x9b\x5a\x2c\x00\x01"[..].into()),
         ("nlatest".into(), b"\0\x06\x23\x9b\x5a\x2c\x00\x01"[..].into()),
         ("npeers".into(), b"\0\0\0\0\0\0\0\x02\0\0\0\0\0\0\x01\x03"[..].into()),
-        ("record".into(), Bytes::new()),
+        ("nsynced".into(), Bytes::new()),
     ]);
     let (mut disk, mut node) = (Disk::new(), start(&Disk::new(), 0));
     node.told(PEER, 259);
@@ -68,4 +68,16 @@ fn the_marks_keep_their_bytes() {
     assert_eq!(disk, released);
     let node = start(&released, 1);
     assert_eq!((node.durable, node.echo_for(PEER)), (mark, 259));
+}
+
+#[test]
+fn without_fsyncs_only_the_first_commit_of_a_run_gets_a_mark() {
+    let mut node = start(&Disk::new(), 1);
+    let have_marks = [(); 2].map(|()| {
+        let mut out = vec![Effect::note("record".into(), Bytes::new())];
+        node.mark(on_day(1), 0, &mut out);
+        node.seal();
+        out.len() > 1
+    });
+    assert_eq!(have_marks, [true, false]);
 }

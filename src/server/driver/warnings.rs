@@ -16,6 +16,7 @@ impl Driver {
         let all = self.needs_id().into_iter().chain(suspended).chain(self.gives_up_writes());
         let all = all.chain(self.node.keyspace_problem());
         all.chain(self.names_retired())
+            .chain(self.names_another_cluster())
             .chain(self.misses_racks())
             .chain(self.streams_slowly())
             .collect()
@@ -46,6 +47,18 @@ impl Driver {
         Some(format!(
             "ignores keyspace `{name}` in its file, which the cluster has altered or dropped"
         ))
+    }
+
+    fn names_another_cluster(&self) -> Option<String> {
+        let (named, agreement) = (self.state.file.as_ref()?.cluster_id?, self.node.agreement()?);
+        let known = [agreement.id, agreement.fingerprint, self.shared.fingerprint()];
+        (!known.contains(&named)).then(|| {
+            format!(
+                "has `cluster_id: {named}`, so it would not return to this cluster after losing \
+                 its disk. Set it to {}",
+                agreement.id
+            )
+        })
     }
 
     fn needs_id(&self) -> Option<String> {

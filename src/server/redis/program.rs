@@ -218,8 +218,8 @@ impl Program {
         described.only_reads = self.units.iter().all(Unit::only_reads);
         described.only_deletes = all(|command, _| command.only_deletes());
         described.is_often_skipped = !self.is_slow && all(Command::is_often_skipped);
-        described.is_conditional =
-            self.is_slow || described.is_often_skipped || self.needs_version();
+        let is_plain = all(|command, _| matches!(command.name, "del" | "unlink" | "getdel"));
+        described.is_conditional = !is_plain || described.only_reads || self.needs_version();
         described
     }
 

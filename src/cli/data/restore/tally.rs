@@ -95,8 +95,11 @@ impl Tally {
             ));
         }
         if self.undecided > 0 {
-            say("the backup is older than the tombstone grace period, so what the undecided keys \
-                 lack may have been deleted since. If it was lost, restore it with `--undelete`");
+            say(
+                "what the undecided keys lack may have been deleted: the backup is older than the \
+                 tombstone grace period, or than a drop of their keyspace. To bring it back, \
+                 restore with `--undelete`",
+            );
         }
         print_result(self.json, || self.document(), || self.sentence())?;
         Ok(if self.undecided + self.impossible > 0 { ExitCode::from(FAILED) } else { success })

@@ -19,13 +19,13 @@ use crate::coordinator::request::no_set;
 use crate::step_context::StepContext;
 use bytes::Bytes;
 use quorate_api::atomic::program::Program;
-use quorate_api::atomic::{Atomic, Update};
+use quorate_api::atomic::{Atomic, Expiry, Update};
 use quorate_api::room::change_bytes;
 use quorate_api::{Failure, Reply};
 use quorate_strategies::conflict::{Answer, Change, Payload};
 
 const HIDDEN: &str = "the key's value may only seem expired, since the clock has stepped or the \
-    machine has restarted; a conditional write must wait until its TTL has really passed";
+    machine has just restarted; retry later, or replace or delete the key";
 
 pub enum Action {
     Get,
@@ -150,18 +150,27 @@ impl Command {
         };
         let (writes, was_hidden) = (register.writes, register.is_hidden);
         let reply = expired.and_then(|()| self.act(ctx, register)).transpose()?;
-        if was_hidden && register.is_changed() && self.is_conditional() {
+        if register.is_hidden && self.is_delete() && self.is_blind() {
+            register.write(ctx, None);
+            self.program().inspect(|it| it.logic.leaves(&register.version));
+        } else if was_hidden && register.is_changed() && register.is_guarded && !self.is_blind() {
             register.hide();
             return Some((Reply::Failed(Failure::Overloaded { what: HIDDEN.to_string() }), false));
         }
         Some((reply.unwrap_or_else(Reply::Failed), register.writes > writes))
     }
 
-    /// Whether a value may keep it from writing.
-    fn is_conditional(&self) -> bool {
-        self.expected.is_some()
-            || matches!(&self.action, Action::Atomic(it) if it.is_conditional())
-            || matches!(self.action, Action::Restore { .. })
+    /// Whether it leaves the same whatever value the key has.
+    fn is_blind(&self) -> bool {
+        let replaces = match &self.action {
+            Action::Change(Change::Put(_) | Change::Delete) => true,
+            Action::Atomic(atomic) => match atomic.update {
+                Update::Put { expiry, .. } => expiry != Expiry::Keep && !atomic.is_conditional(),
+                _ => atomic.only_deletes() && !atomic.is_conditional(),
+            },
+            _ => false,
+        };
+        replaces && self.expected.is_none()
     }
 
     fn act(

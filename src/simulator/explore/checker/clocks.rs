@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 /// A version may be created this long after the deadline of its write, because the coordinator may
 /// have sent the write just before the deadline.
 pub const LATE_US: u64 = 50_000;
+/// So long after a boot, writes may replace what has expired meanwhile.
+const BOOT_US: u64 = 120_000_000;
 /// Longer than any scenario.
 const UNBOUNDED_US: u64 = u64::MAX / 8;
 
@@ -48,6 +50,7 @@ impl Clocks {
             *ahead_us = now.wall_us.saturating_sub(true_us).max(*ahead_us);
         }
         let grace_us = u64::from(world.config().cluster.timing.grace_ms()) * 1_000;
+        let grace_us = grace_us.min(BOOT_US);
         let is_young = |us: &u64| !self.is_trusted && world.now_us() < us + grace_us;
         self.skew.stepped_us = self.first_set_us.filter(is_young);
     }

@@ -99,21 +99,34 @@ impl Call {
         // A call without a reply may have hidden it.
         let (may_hide, mut expired) =
             (self.may_hide || self.reply.is_none(), after(State::default()).peekable());
-        if self.may_hide && self.only_observes() && expired.peek().is_some() {
+        let only_looks = self.only_observes() && !self.is_blind_delete();
+        if self.may_hide && only_looks && expired.peek().is_some() {
             all.push(state.clone());
         }
         let is_early = state.written_ms().is_some_and(|ms| ms < self.unstepped_ms.0)
             && self.unstepped_ms.1 <= end.0;
-        if !is_early || may_hide && !self.only_observes() && !self.is_conditional() {
+        if !is_early || may_hide && !only_looks && self.is_blind() {
             all.extend(expired);
         }
         all
     }
 
-    fn is_conditional(&self) -> bool {
-        self.sent.context.is_some()
-            || matches!(&self.sent.request.operation, Operation::Atomic(it)
-                if it.condition != Condition::Always)
+    /// Whether it leaves the same whatever the key holds.
+    fn is_blind(&self) -> bool {
+        let replaces = match &self.sent.request.operation {
+            Operation::Put { .. } | Operation::Delete => true,
+            Operation::Atomic(it) => {
+                matches!(it.update, Update::Put { .. } | Update::Delete)
+                    && it.condition == Condition::Always
+            }
+            _ => false,
+        };
+        replaces && self.sent.context.is_none()
+    }
+
+    fn is_blind_delete(&self) -> bool {
+        matches!(&self.sent.request.operation, Operation::Atomic(it) if it.update == Update::Delete)
+            && self.is_blind()
     }
 
     fn apply(&self, state: State, default_ttl_ms: Option<u64>) -> Vec<State> {
