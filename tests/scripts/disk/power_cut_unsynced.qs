@@ -30,8 +30,9 @@ power_cut n2
 power_cut n3
 stored n1 color
 ---
-    21.500 ms  n1 put color blue: done (all, 3 of 3) after 0.550 ms
-n1 holds color: blue (n1 at 20.950 ms); record 7103
+    21.500 ms  n1 put size large: done (all, 3 of 3) after 0.550 ms
+    22.050 ms  n1 put color blue: done (all, 3 of 3) after 0.550 ms
+n1 holds color: red (an earlier actor at 10.000 ms); record 8eb5
 
 restart n1
 restart n2
@@ -40,6 +41,6 @@ tick 10ms
 stored n1 color
 get n2 color level=all
 ---
-    21.900 ms  all nodes hear each other
-n1 holds color: blue (an earlier actor at 20.950 ms); record 7103
-    31.900 ms  n2 get color: blue (all, 3 of 3) after 0.400 ms
+    22.450 ms  all nodes hear each other
+n1 holds color: red (an earlier actor at 10.000 ms); record 8eb5
+    32.450 ms  n2 get color: red (all, 3 of 3) after 0.400 ms
