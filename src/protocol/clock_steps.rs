@@ -161,9 +161,10 @@ impl ClockSteps {
         let skipped = |it: &Step| it.size_us.min(it.to_us.saturating_sub(written_us));
         let guards = |it: &&Step| !it.is_boot || now.mono_us < it.since_us + BOOT_US;
         let skipped_us: u64 = self.all.iter().map(skipped).sum();
+        let is_refuted = self.lead_us > 0 && skipped_us <= self.lead_us + LEAST_US;
         if is_past(skipped_us) {
             Expiry::Final
-        } else if self.lead_us + LEAST_US < skipped_us && is_past(self.lead_us) {
+        } else if !is_refuted && is_past(self.lead_us) {
             Expiry::Hidden {
                 is_guarded: !is_past(self.all.iter().filter(guards).map(skipped).sum()),
             }
@@ -235,6 +236,13 @@ mod tests {
         steps.booted(at(0, 9_000), 8_900 * S);
         let after = |mono_s| steps.expiry(at(mono_s, 9_000 + mono_s), 100 * S, 3_700_000);
         assert_eq!([119, 120].map(after), [HIDDEN, Expiry::Hidden { is_guarded: false }]);
+    }
+
+    #[test]
+    fn a_value_that_was_written_just_before_a_boot_does_not_outlive_its_time() {
+        let (mut steps, now) = (ClockSteps::default(), Now { mono_us: 0, wall_us: 150_000 });
+        steps.booted(now, 150_000);
+        assert_eq!(steps.expiry(now, 60_000, 70), HIDDEN);
     }
 
     #[test]

@@ -16,7 +16,7 @@ expect n1 holds k1 41
 ---
   1000.300 ms  n1 atomic k1 put 41 ttl=3600s: applied (quorum, 1 of 1) after 0.300 ms
   1000.600 ms  n1 atomic k2 put ann ttl=3600s: applied (quorum, 1 of 1) after 0.300 ms
-  1500.750 ms  n1 atomic k1 add 1: not done after 0.150 ms: overloaded: the key's value may only seem expired, since the clock has stepped or the machine has just restarted; retry later, or replace or delete the key; retry later
+  1500.750 ms  n1 atomic k1 add 1: not done after 0.150 ms: overloaded: the key's value may only seem expired, since the clock has stepped or the machine has just restarted, so only a plain put or delete can change it for now; retry later
   1500.900 ms  n1 atomic k2 delete: skipped (quorum, 1 of 1) after 0.150 ms
   2000.900 ms  n1 get k1: 41 (quorum, 1 of 1) after 0.000 ms
   2000.900 ms  n1 get k2: nothing (quorum, 1 of 1) after 0.000 ms

@@ -25,7 +25,7 @@ use quorate_api::{Failure, Reply};
 use quorate_strategies::conflict::{Answer, Change, Payload};
 
 const HIDDEN: &str = "the key's value may only seem expired, since the clock has stepped or the \
-    machine has just restarted; retry later, or replace or delete the key";
+    machine has just restarted, so only a plain put or delete can change it for now";
 
 pub enum Action {
     Get,
