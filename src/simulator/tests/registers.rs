@@ -135,7 +135,8 @@ fn restored_disks_keep_a_released_lock_only_if_no_owner_is_intact() {
         assert_eq!(world.loss().unwrap().nodes, (first..=3).map(NodeId).collect());
         world.files.consent_us = Some(100 * MS);
         world.plan_orders();
-        run(&mut world, 1_000 * MS);
+        // The owners read each other before the loss ends.
+        run(&mut world, 5_000 * MS);
         assert_eq!(values(call(&mut world, 3, get("k"))), expected);
         assert_eq!(values(call(&mut world, 3, get("k2"))), ["held"]);
     }

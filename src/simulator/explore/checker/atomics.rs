@@ -88,6 +88,12 @@ impl Call {
     }
 }
 
+/// [`Call::unstepped_ms`] for a call that ends now.
+fn unstepped_ms(now_us: u64, skew: Skew) -> Span {
+    let ms = |us: u64| (WALL_START_US + us) / 1_000;
+    skew.stepped_us.map_or((0, u64::MAX), |us| (ms(us), ms(now_us) + NOISE_MS))
+}
+
 /// The calls for one key, without those that have neither done nor shown anything.
 #[derive(Default)]
 pub struct Calls {
@@ -129,6 +135,7 @@ impl Calls {
             ended_us: at_us,
             clock: (0, (WALL_START_US + at_us + skew.ahead_us) / 1_000),
             during: sequence..sequence,
+            unstepped_ms: unstepped_ms(at_us, skew),
             ..Call::new(SentRequest { tag: DISKS, request, context: None, at_us }, sequence, None)
         });
     }
@@ -158,10 +165,7 @@ impl Calls {
         let earliest_us = (WALL_START_US + call.sent.at_us).saturating_sub(skew.behind_us);
         call.clock = (earliest_us / 1_000, (WALL_START_US + now_us + skew.ahead_us) / 1_000);
         call.lead_ms = (skew.behind_us + skew.ahead_us).div_ceil(1_000);
-        if let Some(us) = skew.stepped_us {
-            call.unstepped_ms =
-                ((WALL_START_US + us) / 1_000, (WALL_START_US + now_us) / 1_000 + NOISE_MS);
-        }
+        call.unstepped_ms = unstepped_ms(now_us, skew);
         match (reply, &call.sent.request.operation) {
             (Reply::Failed(Failure::OtherVersion { context }), _)
             | (Reply::Written { context, .. }, Operation::Delete) => {

@@ -7,6 +7,7 @@ use crate::explore::excuses::{Check, Excuse, Ledger};
 use crate::log::Log;
 use crate::scenario::{Observer, Player, ScenarioError, Script, SentRequest, Statement};
 use crate::world::{SimOutput, World};
+use quorate_api::atomic::Update;
 use quorate_api::{Failure, Operation, Reply};
 
 /// A scan has no name, so it is `stuck` if it has this limit.
@@ -14,6 +15,7 @@ const STUCK: u32 = 77;
 
 /// A request `as=stale` gets the reply of the last one `as=old`. One `as=stuck` times out,
 /// and one `as=refused` is refused. A read `as=short` lacks the value `unseen`.
+/// The name of an atomic put is its value up to a `_`: its reply has the length of the value.
 struct Forger {
     checker: Checker,
     old: Option<Reply>,
@@ -42,6 +44,10 @@ impl Observer for Forger {
         if let SimOutput::Reply { reply, .. } = &mut output {
             let name = sent.and_then(|it| match &it.request.operation {
                 Operation::Scan(scan) if scan.limit == STUCK => Some("stuck"),
+                Operation::Atomic(atomic) => match &atomic.update {
+                    Update::Put { value, .. } => str::from_utf8(value).ok()?.split('_').next(),
+                    _ => None,
+                },
                 _ => it.request.name.as_deref(),
             });
             match name {
@@ -182,12 +188,13 @@ fn a_step_of_the_clocks_excuses_only_reads_of_a_hidden_lease() {
         let steps = String::from_iter(stepped.iter().map(|it| format!("clock n{it} offset=+9s; ")));
         broken(&format!(
             "cluster nodes=3 linearizable=k; tick 1s; get n1 k; \
-             atomic n1 k put ann ttl=8s if=absent as=old; get n1 k; {steps}tick 1s; {last}"
+             atomic n1 k put old__ ttl=8s if=absent; get n1 k; {steps}tick 1s; {last}"
         ))
     };
     let found = Some(Invariant::Linearizability);
     assert_eq!(after(&[1, 2, 3], "get n2 k; atomic n2 k put bob if=absent"), None);
-    assert_eq!(after(&[1, 2, 3], "atomic n2 k put bob if=absent as=stale"), found);
+    assert_eq!(after(&[1, 2, 3], "atomic n2 k put stale ttl=8s if=absent"), found);
+    assert_eq!(after(&[1, 2, 3], "tick 9s; atomic n2 k put stale ttl=8s if=absent"), None);
     assert_eq!(after(&[2], "get n2 k2 as=old; get n2 k as=stale"), found);
 }
 
@@ -343,7 +350,8 @@ fn a_dropped_keyspace_hides_nothing_before_or_after() {
 #[test]
 fn a_recovery_hides_nothing_before_or_after() {
     let counts = is_found_around("order.1=\"n1 5s recover n2 n3\"", "crash n2; crash n3");
-    assert_eq!(causes(&counts, Check::RecoveredKeys), [Excuse::Recovery]);
+    assert_eq!(causes(&counts, Check::RecoveredKeys), []);
+    assert!(counts.0[&Check::RecoveredKeys].judged > 0);
 }
 
 #[test]
