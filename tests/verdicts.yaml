@@ -513,7 +513,7 @@ a rate with too few operations decides nothing:
     phases: {warm_up_s: 0, measure_s: 2}
     network: {delay: exponential(2ms)}
     answer: {highest: rate}
-    seed: 2
+    seed: 4
     matrix: {rate: [8, 300]}
     repeats: 3
     targets: [{kind: read, percentile: 99, below_ms: 11}]
@@ -741,7 +741,7 @@ what a setup cannot promise is said:
     measure: [promises]
     expect: fresh
 - exit: 0
-  shows: "do not guarantee"
+  shows: "do not guarantee that if clocks differ"
   file: |
     load: {mode: closed, outstanding: 1}
     phases: {warm_up_s: 0, measure_s: 0.1}
@@ -1043,12 +1043,14 @@ stale reads of one forgetful node are no lost writes:
 - exit: 0
   file: |
     load: {rate: 100}
-    phases: {warm_up_s: 0, measure_s: 4}
+    phases: {warm_up_s: 0, measure_s: 8}
     cluster: {replication: {r: 1, w: 3}}
     measure: [promises]
     faults:
     - disk: {node: 1, ignores_syncs: true, at_s: 0}
-    - kill: {node: 1, at_s: 2, restart_after_s: 0.01}
+    # Its peers would tell it what it has forgotten.
+    - partition: {shape: node, node: 1, at_s: 6}
+    - kill: {node: 1, at_s: 6, restart_after_s: 0.01}
     expect: [durability, stale_reads > 0]
 
 trials without faults do not vouch for those that mostly fail:

@@ -1,6 +1,7 @@
 //! Counters of a simulation.
 
 use super::network::Packet;
+use quorate_api::extension::Kind::{AskTime, Detector, Mark, Time};
 use quorate_api::{Message, extension};
 use quorate_wire::frame::{Batch, Kind};
 
@@ -16,6 +17,8 @@ pub struct SimStats {
     pub request_messages: u64,
     pub heartbeats: u64,
     pub gossip_messages: u64,
+    /// What nodes tell each other of their disks and clocks.
+    pub witness_messages: u64,
     /// What failure detectors send beside heartbeats, also to nodes that are not running.
     pub detector_messages: u64,
     /// Summaries of anti-entropy. They count among the request messages, too.
@@ -40,7 +43,7 @@ impl SimStats {
 
     /// A node has a message for a peer. It is not [sent](Self::sent) while that is not running.
     pub(super) fn made(&mut self, message: &Message) {
-        self.detector_messages += u64::from(is_of_detector(message));
+        self.detector_messages += u64::from(extension::Kind::of(message) == Some(Detector));
     }
 
     pub(super) fn sent(&mut self, packet: &Packet) {
@@ -50,17 +53,17 @@ impl SimStats {
             match message {
                 Message::Heartbeat { .. } => self.heartbeats += 1,
                 Message::Gossip { .. } | Message::GossipReply { .. } => self.gossip_messages += 1,
-                _ => self.request_messages += u64::from(!is_of_detector(message)),
+                _ => match extension::Kind::of(message) {
+                    Some(Detector) => {}
+                    Some(Mark | AskTime | Time) => self.witness_messages += 1,
+                    _ => self.request_messages += 1,
+                },
             }
         }
         if self.counts_bytes {
             self.bytes += packet.bytes();
         }
     }
-}
-
-fn is_of_detector(message: &Message) -> bool {
-    extension::Kind::of(message) == Some(extension::Kind::Detector)
 }
 
 impl Packet {

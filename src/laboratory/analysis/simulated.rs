@@ -50,7 +50,8 @@ pub fn measures(planned: &Planned, measured: &LoadResult, observed: &Observed) -
 fn messages(measured: &LoadResult, observed: &Observed) -> Vec<Measure> {
     let acknowledged = measured.operations.iter().map(|all| all.outcomes.acknowledged).sum();
     let sent = |it: &SimStats| {
-        it.request_messages + it.heartbeats + it.gossip_messages + it.detector_messages
+        let of_members = it.heartbeats + it.gossip_messages + it.detector_messages;
+        it.request_messages + it.witness_messages + of_members
     };
     let requests = observed.counted(|stats| stats.request_messages);
     let found = [

@@ -460,6 +460,7 @@ fn counters(observed: &Observed) -> BTreeMap<String, f64> {
         count("heartbeats", |stats| stats.heartbeats),
         count("gossip_messages", |stats| stats.gossip_messages),
         count("detector_messages", |stats| stats.detector_messages),
+        count("witness_messages", |stats| stats.witness_messages),
         count("request_messages", |stats| stats.request_messages),
         count("summaries", |stats| stats.summaries),
         count("shed_requests", |stats| stats.shed_requests),
