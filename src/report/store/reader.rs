@@ -87,11 +87,24 @@ pub fn read_spec(dir: &Path) -> Result<Value, ReportError> {
     }
 }
 
+/// The values of the axis `cluster`: each name, and the settings that it overrides.
+pub(crate) fn named_clusters(spec: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    spec["matrix"]["cluster"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(Value::as_object)
+        .flatten()
+}
+
 /// Gives each node of the cluster that coordinated nothing an empty histogram. A trial's files
 /// have none for it, and a simulated node has no process either.
 pub(crate) fn add_idle_nodes(trial: &mut Trial, spec: &Value) {
     let own = trial.cell.labels.get("nodes").and_then(|it| it.parse().ok());
-    let count = own.or(spec["cluster"]["nodes"].as_u64()).filter(|_| !trial.by_node.is_empty());
+    let name = trial.cell.labels.get("cluster");
+    let named = named_clusters(spec).find(|it| Some(it.0) == name).map(|it| it.1);
+    let mut counts = named.into_iter().chain([&spec["cluster"]]).map(|it| it["nodes"].as_u64());
+    let count = own.or(counts.find_map(|it| it)).filter(|_| !trial.by_node.is_empty());
     for number in 1..=count.and_then(|it| u16::try_from(it).ok()).unwrap_or(0) {
         let empty = || Latencies::new(0).expect("0 is a valid precision");
         trial.by_node.entry(format!("n{number}")).or_insert_with(empty);

@@ -133,7 +133,7 @@ fn the_answer_for_all_cases_claims_no_more_than_they_show() {
     assert_eq!(of(FASTEST, 0.0, [1.0, 2.0]), "R=1 W=1 has the lowest read p50 in both cases.");
     let tied = "R=1 W=1 has or ties for the lowest read p50 in both cases.";
     assert_eq!(of(FASTEST, 0.05, [1.002, 1.0]), tied);
-    let one = "R=1 W=1 has the lowest read p50 in 1 of 2 cases. In 1 of 2 cases,";
+    let one = "R=1 W=1 has the lowest read p50 in 1 of 2 cases. In the other case,";
     assert_eq!(of(FASTEST, 0.0, [1.002, 1.0]), format!("{one} there is no verdict."));
     let limited = "{lowest: read.p50, where: read.p50 < 5ms}";
     assert_eq!(of(limited, 0.0, [8.0, 9.0]), format!("{one} no choice meets the conditions."));

@@ -179,13 +179,17 @@ impl Settings {
     /// `runs` has the name and the experiment file of each run.
     pub fn of(runs: &[(String, &Value)], places: &[Place<'_>]) -> Self {
         let fixed = Vec::from_iter(runs.iter().map(|it| spec::fixed(it.1)));
+        let overrides = Vec::from_iter(runs.iter().map(|it| spec::overrides(it.1)));
         let workloads = Vec::from_iter(runs.iter().enumerate().map(|(run, it)| {
             spec::workloads(it.1, places.iter().filter(|it| it.run == run).map(|it| it.cell))
         }));
         let field = |name: &str| {
             each(places, |it| {
                 let of_workload = || workloads[it.run].get(&it.cell.workload)?.get(name);
-                it.cell.labels.get(name).or(fixed[it.run].get(name)).or_else(of_workload).cloned()
+                let of_cluster =
+                    || overrides[it.run].get(it.cell.labels.get("cluster")?)?.get(name);
+                let own = it.cell.labels.get(name).or_else(of_cluster);
+                own.or(fixed[it.run].get(name)).or_else(of_workload).cloned()
             })
         };
         let mut all = vec![

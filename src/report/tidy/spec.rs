@@ -1,6 +1,7 @@
 //! The settings that a trial does not record itself, from its run's `spec.yaml`.
 
 use crate::record::Cell;
+use crate::store::reader::named_clusters;
 use quorate_workloads::Workload;
 use serde::Deserialize;
 use serde_json::Value;
@@ -25,14 +26,24 @@ const IN_THE_CELL: [&str; 10] = [
 
 /// The settings that hold for the whole run, apart from the workload.
 pub(super) fn fixed(spec: &Value) -> Fields {
-    let mut fields = Fields::new();
-    for (name, value) in spec["cluster"].as_object().into_iter().flatten() {
-        flatten(name, value, &mut fields);
-    }
+    let mut fields = of_cluster(&spec["cluster"]);
     for name in ["backend", "target", "network", "disk", "load"] {
         flatten(name, &spec[name], &mut fields);
     }
     fields.retain(|name, _| !IN_THE_CELL.contains(&name.as_str()) && !is_varied(spec, name));
+    fields
+}
+
+/// What each named cluster has in place of the [`fixed`] settings.
+pub(super) fn overrides(spec: &Value) -> BTreeMap<&String, Fields> {
+    named_clusters(spec).map(|(name, cluster)| (name, of_cluster(cluster))).collect()
+}
+
+fn of_cluster(cluster: &Value) -> Fields {
+    let mut fields = Fields::new();
+    for (name, value) in cluster.as_object().into_iter().flatten() {
+        flatten(name, value, &mut fields);
+    }
     fields
 }
 

@@ -176,10 +176,15 @@ impl Cases {
         let count = |of: Outcome| self.all.iter().filter(|it| it.answer.outcome == of).count();
         let (missed, open) =
             (count(Outcome::NoneMeets), count(Outcome::Undecided) + count(Outcome::NoData));
+        let rest = |count: usize| match count {
+            _ if common.is_empty() || winners.len() + count != all => cases(count),
+            1 => "the other case".to_string(),
+            _ => "the other cases".to_string(),
+        };
         sentences.extend(
-            (missed > 0).then(|| format!("In {}, no choice meets the conditions.", cases(missed))),
+            (missed > 0).then(|| format!("In {}, no choice meets the conditions.", rest(missed))),
         );
-        sentences.extend((open > 0).then(|| format!("In {}, there is no verdict.", cases(open))));
+        sentences.extend((open > 0).then(|| format!("In {}, there is no verdict.", rest(open))));
         sentences.join(" ")
     }
 

@@ -98,7 +98,7 @@ pub fn answer(run: &RunRecord) -> Answer {
     explain(run).answer
 }
 
-/// What the failures in the [`answer`] are about, whatever their sizes: the name of each choice and
+/// What the failures in the answer are about, whatever their sizes: the name of each choice and
 /// metric, and whether the limit was missed or only not confirmed.
 pub fn failed_conditions(run: &RunRecord) -> BTreeSet<(String, String, bool)> {
     let decision = decide::decide(&run.info, &run.trials, Rules::of(&run.design));

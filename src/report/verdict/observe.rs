@@ -325,8 +325,13 @@ pub(super) fn by_faults<'a>(trials: &[&'a TrialRecord]) -> Vec<Vec<&'a TrialReco
 
 /// Whether the configuration rules violations out by design.
 pub(super) fn is_guaranteed(metric: &Metric, trial: &TrialRecord) -> bool {
+    is_ruled_out(metric, trial, trial.by_clocks)
+}
+
+/// The same, if a wrong clock may or may not decide the order of two writes.
+pub(super) fn is_ruled_out(metric: &Metric, trial: &TrialRecord, clocks_matter: bool) -> bool {
     let (n, r, w) = (trial.cell.n, trial.cell.r, trial.cell.w);
-    let is_fresh = trial.overlaps() && !trial.sloppy && !(trial.by_clocks && 2 * w <= n);
+    let is_fresh = trial.overlaps() && !trial.sloppy && !(clocks_matter && 2 * w <= n);
     match metric.quantity() {
         _ if !metric.is_of_promises() || metric.is_added() => false,
         _ if trial.by_paxos => true,

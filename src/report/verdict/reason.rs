@@ -123,7 +123,8 @@ impl Reason {
             Self::FewRepeats | Self::FewMisses => (None, Repeats::Needed),
             Self::Noise | Self::NearLimit | Self::NoiseFloor if run.design.is_extended() => (
                 Some(
-                    "The added repeats did not settle it either: take the interval as the result.",
+                    "The added repeats did not settle it either: take the interval under \
+                     \"Comparisons\" in the report as the result.",
                 ),
                 Repeats::Useless,
             ),

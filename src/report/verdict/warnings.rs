@@ -3,7 +3,7 @@
 use super::Question;
 use super::decide::Decision;
 use super::goal::Goal;
-use super::observe::is_guaranteed;
+use super::observe::{is_guaranteed, is_ruled_out};
 use super::reason::Reason;
 use super::result::Outcome;
 use crate::collect::distinct;
@@ -246,24 +246,33 @@ fn worst_harms(trials: &[&TrialRecord], asked: &[Metric]) -> String {
     }))
 }
 
+/// What the trials did not show, although it can happen. Empty: there is no such thing.
+fn lucky(trials: &[&TrialRecord], asked: &[Metric]) -> String {
+    let lucky = Vec::from_iter(asked.iter().filter(|it| {
+        let is_by_design = it.is_of_promises()
+            && !matches!(it.quantity(), Some(LOST_WRITES | DIVERGED_KEYS))
+            && !it.is_added();
+        is_by_design && it.is_clean(trials) && !trials.iter().all(|trial| is_guaranteed(it, trial))
+    }));
+    if lucky.is_empty() {
+        return String::new();
+    }
+    let title = |it: &&Metric| match **it == Metric::overlap() {
+        true => "stale reads".into(),
+        false => it.title(),
+    };
+    let needs_clocks = lucky.iter().all(|it| trials.iter().all(|of| is_ruled_out(it, of, false)));
+    let when = if needs_clocks { " if clocks differ" } else { "" };
+    let titles = list(lucky.iter().map(title));
+    format!("showed no {titles}, but its settings do not guarantee that{when} ({GUARANTEES})")
+}
+
 /// Predicates about a choice that the result recommends or passes.
 fn of_choice(cells: &[Vec<&TrialRecord>], asked: &[Metric]) -> Vec<String> {
     let (trials, counted) =
         (&cells.concat(), Vec::from_iter(cells.iter().flat_map(|it| deciding(it))));
     let harms = worst_harms(trials, asked);
-    let lucky = list(
-        asked
-            .iter()
-            .filter(|it| {
-                let is_by_design = it.is_of_promises()
-                    && !matches!(it.quantity(), Some(LOST_WRITES | DIVERGED_KEYS))
-                    && !it.is_added();
-                is_by_design
-                    && it.is_clean(trials)
-                    && !trials.iter().all(|trial| is_guaranteed(it, trial))
-            })
-            .map(|it| if *it == Metric::overlap() { "stale reads".into() } else { it.title() }),
-    );
+    let lucky = lucky(trials, asked);
     let impacts = trials.iter().flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
     let outage = impacts.flat_map(|it| it.failed_shares).fold(0.0, f64::max);
     let behind = counted.iter().filter(|it| it.saturated && !it.is_failing()).count();
@@ -279,10 +288,7 @@ fn of_choice(cells: &[Vec<&TrialRecord>], asked: &[Metric]) -> Vec<String> {
     };
     let facts = [
         (!harms.is_empty(), format!("had up to {harms} in a trial{during}")),
-        (
-            !lucky.is_empty(),
-            format!("showed no {lucky}, but its settings do not guarantee that ({GUARANTEES})"),
-        ),
+        (!lucky.is_empty(), lucky),
         (
             trials.iter().any(|it| it.judged.hidden.is_some()),
             "may have lost writes that later ones hid".into(),

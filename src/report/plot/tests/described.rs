@@ -142,6 +142,20 @@ fn a_node_without_requests_counts_in_the_mean() {
 }
 
 #[test]
+fn a_named_cluster_has_its_own_number_of_nodes() {
+    let spec = "{cluster: {nodes: 3}, matrix: {cluster: [usual: {}, small: {nodes: 2}]}}";
+    let mut run = swept("cluster", &["usual", "small"]);
+    let by_size = chart_of(&[(&run, spec)], "{x: nodes, y: read.p50}").unwrap();
+    assert_eq!(places(&by_size), [("", 2.0), ("", 3.0)]);
+    for trial in &mut run.trials {
+        trial.by_node = [("n1".into(), crate::record::latencies())].into();
+        crate::store::reader::add_idle_nodes(trial, &quorate_schema::yaml::read(spec).unwrap());
+        let nodes = if trial.cell.labels["cluster"] == "small" { 2 } else { 3 };
+        assert_eq!(trial.by_node.len(), nodes);
+    }
+}
+
+#[test]
 fn tenths_of_a_second_join_into_whole_seconds_with_true_percentiles() {
     let mut run = swept("nodes", &["3"]);
     let trial = &mut run.trials[0];
