@@ -19,6 +19,8 @@ pub(super) struct Faults {
     latest: BTreeMap<NodeId, Option<Moment>>,
     /// By link and whether it holds packets back: the event that has closed it.
     barriers: BTreeMap<(Pair, bool), Option<Moment>>,
+    /// When each link was last opened again, and the event that had closed it.
+    opened: BTreeMap<Pair, (u64, Option<Moment>)>,
     /// The latest event that has let waiting packets arrive, by link.
     releases: BTreeMap<Pair, Option<Moment>>,
     /// The events that have set the quality of links. None stands for all.
@@ -27,6 +29,10 @@ pub(super) struct Faults {
     cut: Option<(usize, Option<Moment>)>,
     /// The latest order of an operator.
     pub order: Option<Moment>,
+}
+
+fn is_cut(&(_, holds): &(Pair, bool)) -> bool {
+    !holds
 }
 
 impl Faults {
@@ -40,6 +46,16 @@ impl Faults {
 
     pub fn barrier(&self, from: NodeId, to: NodeId) -> Option<Moment> {
         *[false, true].iter().find_map(|holds| self.barriers.get(&((from, to), *holds)))?
+    }
+
+    fn heal(&mut self, now_us: u64) {
+        let cuts = self.barriers.extract_if(.., |it, _| is_cut(it));
+        self.opened.extend(cuts.map(|((link, _), cut)| (link, (now_us, cut))));
+    }
+
+    /// When the link was opened again, and the event that had closed it, if that was after `us`.
+    pub fn opened_after(&self, link: Pair, us: u64) -> Option<(u64, Option<Moment>)> {
+        self.opened.get(&link).copied().filter(|it| it.0 > us)
     }
 
     pub fn link(&self, from: NodeId, to: NodeId) -> Option<Moment> {
@@ -163,7 +179,6 @@ impl Recorder {
             let script = &self.trace.script;
             script.get(script.partition_point(|it| it.0 < self.line)).map(|it| it.1.clone())
         };
-        let is_cut = |it: &(Pair, bool)| !it.1;
         let (label, says, causes) = match rewiring {
             Rewiring::All(link) => (
                 "the network changes".into(),
@@ -217,7 +232,7 @@ impl Recorder {
                 faults.cut = Some((self.line, moment));
                 faults.barriers.insert(((from, to), false), moment);
             }
-            Rewiring::Heal => faults.barriers.retain(|it, _| !is_cut(it)),
+            Rewiring::Heal => faults.heal(self.now_us),
             Rewiring::Hold(from, to) => faults.barriers.extend([(((from, to), true), moment)]),
             Rewiring::Release(from, to) => {
                 faults.barriers.remove(&((from, to), true));

@@ -138,7 +138,12 @@ impl Recorder {
             }
             Some(State::Paused) => (format!("{peer} is alive, and only paused"), latest, true),
             Some(State::Running) => {
-                (format!("{peer} is running"), self.faults.link(peer, node), true)
+                let heard_us = self.members.heard.get(&(node, peer)).map_or(0, |it| it.0);
+                let Some((at_us, cut)) = self.faults.opened_after((peer, node), heard_us) else {
+                    return (format!("{peer} is running"), self.faults.link(peer, node), true);
+                };
+                let ago = format_ms((self.now_us - at_us) as i64);
+                (format!("{peer} is running, but was cut off until {ago} ms ago"), cut, false)
             }
         }
     }

@@ -204,6 +204,12 @@ fn a_suspicion_is_false_only_if_the_peer_is_alive_and_in_reach() {
 }
 
 #[test]
+fn a_partition_that_has_just_healed_explains_a_suspicion() {
+    let trace = recorded(&format!("{START}partition n1 n2 | n3\ntick 2s\nheal\ntick 3s\n"));
+    assert_eq!((trace.found(), trace.causes("n1 suspects n3").len()), (vec![], 3));
+}
+
+#[test]
 fn a_message_that_has_no_effect_says_why() {
     for (fault, label, why) in [
         ("crash n3\n", "n3 is down, and misses: write v", "n3 is down"),
