@@ -77,7 +77,8 @@ def says(page, sentence, client):
     shown = page.locator("#sentence, #details li").all_inner_texts()
 
     def first_lines():
-        return [it.strip() for it in run(QUORATE, "status", *client).split("\n\n")[0].splitlines()]
+        answer = run(QUORATE, "status", *client).split("\n\n")[0]
+        return [it.strip().replace("`", "") for it in answer.splitlines()]
 
     # Each node notices a change in its own time.
     until(f"quorate status says {shown}", lambda: first_lines() == shown)
@@ -128,9 +129,8 @@ def drive_secured(page, stack):
     nodes[2].kill()
     expect(cell(page, GRPC[2], 1)).to_have_text("down")
     expect(page.locator("#ring")).to_contain_text("2 of 3 up")
-    says(
-        page, "Reads and writes work at level `quorum`, but level `all` fails: n3 is down.", CLIENT
-    )
+    says(page, "Reads and writes work at level quorum, but level all fails: n3 is down.", CLIENT)
+    expect(page.locator("#sentence samp")).to_have_text(["quorum", "all"])
     expect(cell(page, "Hints stored", 2)).to_have_text(POSITIVE)
     expect(cell(page, GRPC[2], 5)).to_have_text("pending")
     get = [QUORATE, "get", KEY, "--level=all", "--node=2", *CLIENT]
@@ -163,7 +163,7 @@ def drive_strict(page, stack):
     page.goto(f"http://{HTTP[0]}/")
     assert answer(1, "PUT", "/v1/kv/k")[0] == 200
     nodes[2].kill()
-    says(page, "Writes at level `all` fail, but reads work at level `one`: n3 is down.", PLAIN)
+    says(page, "Writes at level all fail, but reads work at level one: n3 is down.", PLAIN)
     expect(page.locator("#answer")).to_have_class("bad")
     assert [answer(1, it, "/v1/kv/k")[0] for it in ["GET", "PUT"]] == [200, 503]
     look(page, "failing")
@@ -181,14 +181,14 @@ def drive_lenient(page, stack):
     expect(page.locator('#ring path:not([d=""])')).to_have_count(5)
     for node in nodes[3:]:
         node.kill()
-    begins = (
-        r"^Reads and writes work at level `one`, but level `quorum` fails for \d+ % of the keys"
-    )
+    begins = r"^Reads and writes work at level one, but level quorum fails for \d+ % of the keys"
     says(page, re.compile(f"{begins}.*: n4 and n5 are down\\.$"), PLAIN)
     expect(page.locator("#answer")).to_have_class("warn")
     assert answer(1, "GET", "/health/ready")[0] == 503
     for key in range(20):
-        assert [answer(1, it, f"/v1/kv/{key}")[0] for it in ["PUT", "GET"]] == [200, 200]
+        # At level one, a read may ask a replica that the write has not reached yet.
+        codes = [answer(1, it, f"/v1/kv/{key}")[0] for it in ["PUT", "GET"]]
+        assert codes in ([200, 200], [200, 404]), codes
 
 
 addresses = list(islice(free_addresses(), 10))

@@ -309,8 +309,8 @@ fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
     }
     let down = status.members.iter().find(|it| status.has_empty_disk && it.health.is_down())?.id;
     Some(format!(
-        "has an empty disk or a restored one, and may need the data of {down}, which it does not \
-         hear. If {down} runs, the logs of both say why. If its data is lost, too, start {down} \
+        "has a new, empty or restored disk, and may need the data of {down}, which it does not \
+         hear. If {down} runs, the logs of both say why. If the data of {down} is lost, start it \
          with an empty folder. If enough nodes have their data, it can also leave, once no node \
          joins: `quorate cluster leave --force {down}`"
     ))

@@ -8,7 +8,8 @@
 //! # Caveats
 //!
 //! * Load, damaged records and faults that no detector has noticed are not considered.
-//! * Which reads must repair a replica that takes no writes is unknown. The text only warns of it.
+//! * Which reads must repair a replica that takes no writes, or meet a TTL through a clock that is
+//!   ahead, is unknown. The text only warns of them.
 //! * All coordinators are taken to know this epoch. One that is cut off may still use the last.
 //! * With a sloppy quorum, a key without a live owner counts as unreadable, although a stand-in
 //!   shows what it has taken meanwhile.

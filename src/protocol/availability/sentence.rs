@@ -30,7 +30,14 @@ impl Findings<'_> {
     pub(super) fn in_words(&self) -> Availability {
         let (why, failing) = (self.reasons(), self.clauses(&self.usual, false));
         let (state, (what, details)) = if self.coordinators.is_empty() {
-            (State::Failing, ("No reads or writes work".to_string(), Vec::new()))
+            let through = match self.speaks_for_all() {
+                true => String::new(),
+                false => {
+                    let ids = Vec::from_iter(self.witnesses.iter().map(|it| it.id));
+                    format!(" through {}", nodes(&ids))
+                }
+            };
+            (State::Failing, (format!("No reads or writes work{through}"), Vec::new()))
         } else if !failing.is_empty() {
             (State::Failing, self.failing(failing))
         } else if let named @ [_, ..] = &self.clauses(&self.named, true)[..] {
@@ -43,17 +50,28 @@ impl Findings<'_> {
             return Availability { state, summary, details: Vec::new() };
         };
         let details = details.iter().map(|it| sentence(it)).collect();
-        let summary = sentence(&format!("{what}: {why}{}", self.repairs()));
+        let summary = sentence(&format!("{what}: {why}{}", self.doubtful_reads()));
         Availability { state, summary, details }
     }
 
-    /// Whether a read needs a replica that takes no writes depends on the key's past.
-    fn repairs(&self) -> String {
+    /// The members that have not answered may be serving, beyond a partition.
+    fn speaks_for_all(&self) -> bool {
+        2 * self.witnesses.len() > self.layout.members().len()
+    }
+
+    /// The reads whose outcome depends on what the key holds, and where.
+    fn doubtful_reads(&self) -> String {
         let unwritable =
             self.witnesses.iter().filter(|it| it.condition.is_full || it.condition.is_read_only);
-        match &Vec::from_iter(unwritable.map(|it| it.id))[..] {
+        let ahead = self.coordinators.iter().filter(|it| it.condition.is_ahead);
+        let cases = [
+            ("if it must repair a copy on", Vec::from_iter(unwritable.map(|it| it.id))),
+            ("if its value has a TTL and it goes through", ahead.map(|it| it.id).collect()),
+        ];
+        let cases = cases.iter().filter(|it| !it.1.is_empty());
+        match &Vec::from_iter(cases.map(|(when, ids)| format!("{when} {}", nodes(ids))))[..] {
             [] => String::new(),
-            ids => format!("; a read can also fail if it must repair a copy on {}", nodes(ids)),
+            cases => format!("; a read can also fail {}", cases.join(", or ")),
         }
     }
 
@@ -72,7 +90,10 @@ impl Findings<'_> {
             };
             let subject =
                 if rest.clone().all(is_spared) { kinds(rest.clone()) } else { "the others" };
-            what += &format!(", but {subject} work at {}", levels(rest));
+            what += &format!(", but {subject} work");
+            if self.usual.iter().any(|it| it.level != self.usual[0].level) {
+                what += &format!(" at {}", levels(rest));
+            }
         }
         let by_level = grouped(self.named.iter().map(|it| (it.level, it.fails)));
         let working = by_level.iter().filter(|it| it.1.iter().all(|it| *it == Extent::None));
@@ -116,8 +137,6 @@ impl Findings<'_> {
             ((kinds, level, fails, keyspaces), via)
         }));
         let all_keyspaces = BTreeSet::from_iter(facts.iter().map(|it| it.keyspace)).len();
-        // The members that have not answered may be serving, beyond a partition.
-        let speaks_for_all = 2 * self.witnesses.len() > self.layout.members().len();
         let clauses = alike.into_iter().map(|((kinds, level, fails, keyspaces), via)| {
             let mut text = match (are_named, kinds) {
                 (true, BOTH) => format!("level `{level}` fails"),
@@ -126,7 +145,7 @@ impl Findings<'_> {
             if keyspaces.len() < all_keyspaces {
                 text += &format!(" in {}", places(&keyspaces));
             }
-            if via.len() < self.coordinators.len() || !speaks_for_all {
+            if via.len() < self.coordinators.len() || !self.speaks_for_all() {
                 text += &format!(" through {}", nodes(&via));
             }
             match fails {

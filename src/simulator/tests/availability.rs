@@ -3,6 +3,7 @@
 use super::{MS, get, put, run};
 use crate::scenario::Script;
 use crate::{Change, Crash, Log, SimOutput, StartOptions, World};
+use quorate_api::internal::condition::Condition;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Level, Reply, Request};
 use quorate_protocol::availability::{Availability, State, Witness};
@@ -276,4 +277,16 @@ fn the_status_says_what_requests_get() {
     for case in cases {
         assert!(texts.iter().any(|it| it.contains(case)), "no case with `{case}`: {texts:#?}");
     }
+}
+
+#[test]
+fn a_node_that_is_starting_speaks_only_for_itself() {
+    let config = Script::parse("cluster nodes=3").unwrap().setup().config().unwrap();
+    let world = World::new(config, Log::Off).unwrap();
+    let (id, node) = members(&world)[2];
+    let condition = Condition { is_closed: true, ..node.condition() };
+    let defaults = node.hello().node.unwrap().defaults;
+    let alone = Witness { id, alive: [id].into(), defaults, condition };
+    let said = node.layout().assess(&[alone], &BTreeSet::new()).summary;
+    assert!(said.starts_with("No reads or writes work through n3: "), "{said}");
 }
