@@ -13,8 +13,7 @@ fn a_node_whose_log_is_removed_acknowledges_nothing_more_and_keeps_what_it_had()
     cluster.wait_for(1, "/health/ready", 503);
     assert!(ok(&cluster, "status").contains(".wal: it was removed or replaced"));
     until("writes are said to fail", || {
-        let said =
-            "Writes at level `quorum` fail, but reads work at level `quorum`: n1 cannot write";
+        let said = "Writes at level `quorum` fail, but reads work: n1 cannot write";
         ok(&cluster, "status").starts_with(said)
     });
     ok(&cluster, "backup rescue");
