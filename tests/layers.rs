@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 struct Crate {
+    /// That of a `lib.rs`, or that of the `mod.rs` of a module at the top of its crate.
     folder: &'static str,
     /// Modules, the lowest first. One that is listed with a submodule must be listed with all.
     order: &'static [&'static str],
@@ -180,6 +181,16 @@ fn read(root: &Path, folder: &Path, files: &mut BTreeMap<String, String>) {
     }
 }
 
+/// Turns the files of a module at the top of a crate into those of a crate of its own. What it uses
+/// of the rest of its crate then counts as a use of the root.
+fn as_crate(module: &str, files: &mut BTreeMap<String, String>) {
+    let Some(root) = files.remove("mod.rs") else { return };
+    files.insert("lib.rs".to_string(), root);
+    for text in files.values_mut() {
+        *text = text.replace(&format!("crate::{module}::"), "crate::");
+    }
+}
+
 #[test]
 fn each_layer_uses_only_earlier_ones() {
     let mut problems = Vec::new();
@@ -187,6 +198,7 @@ fn each_layer_uses_only_earlier_ones() {
         let (root, mut files) =
             (Path::new(env!("CARGO_MANIFEST_DIR")).join(it.folder), BTreeMap::new());
         read(&root, &root, &mut files);
+        as_crate(it.folder.rsplit('/').next().unwrap(), &mut files);
         problems.extend(it.problems(&files).iter().map(|text| format!("{}: {text}", it.folder)));
     }
     assert!(problems.is_empty(), "\n{}\n", problems.join("\n"));
@@ -234,6 +246,19 @@ fn an_upward_import_is_found_however_it_is_written() {
     assert_eq!(released, ["high.rs:1: `high` uses the later `released`"]);
     let methods = planted("high.rs", "impl Base {}");
     assert_eq!(methods, ["high.rs:1: adds methods to a type of `low`"]);
+}
+
+#[test]
+fn a_module_is_read_like_a_crate() {
+    let files = [
+        ("mod.rs", "mod low; mod high;"),
+        ("low.rs", "pub struct Base; use crate::part::high::Top;"),
+        ("high.rs", "pub struct Top; use crate::part::low::Base;"),
+    ];
+    let mut files = BTreeMap::from(files.map(|(name, text)| (name.to_string(), text.to_string())));
+    as_crate("part", &mut files);
+    let problems = Crate { folder: "", order: &["low", "high"], pure: &[] }.problems(&files);
+    assert_eq!(problems, ["low.rs:1: `low` uses the later `high`"]);
 }
 
 #[test]
