@@ -47,6 +47,7 @@ fn settings(id: NodeId) -> Settings {
         detection: Choice::default(),
         handoff: Choice::default(),
         repair: Choice::default(),
+        selection: Choice::default(),
         seed: 1,
     }
 }

@@ -135,11 +135,12 @@ impl Args {
         }
         for Node { id, process, .. } in &cluster.0 {
             let [grpc, http] = self.addresses(*id);
-            let config = self.sources(*id).load_setup()?;
-            let redis = config.listen_redis().map(|it| format!("  redis {it}")).unwrap_or_default();
+            let config = self.sources(*id).load()?;
+            let redis =
+                config.listen.redis.as_ref().map(|it| format!("  redis {it}")).unwrap_or_default();
             print(format!("n{id}  grpc {grpc}  http://{http}/{redis}  pid {}\n", process.id()))?;
         }
-        if let Some(note) = super::redis::note_on_databases(&self.sources(1).load_setup()?) {
+        if let Some(note) = super::redis::note_on_databases(&self.sources(1).load()?) {
             say(note);
         }
         print(format!("ready; data and logs are in {}; Ctrl-C stops\n", folder.display()))?;
@@ -179,7 +180,7 @@ impl Args {
 
     fn config(&self, id: u16) -> anyhow::Result<String> {
         let sources = self.sources(id);
-        let has_tls = sources.load_setup()?.cluster.tls.is_some();
+        let has_tls = sources.load()?.cluster.tls.is_some();
         ensure!(!has_tls, "`quorate dev` has no TLS; use `quorate serve`");
         Ok(sources.merged()?)
     }

@@ -2,7 +2,7 @@
 
 use super::{say, serve};
 use anyhow::Context;
-use quorate_config::{Address, Listen, MemberConfig, NodeConfig, NodeSetup, Override, Sources};
+use quorate_config::{Address, Found, Listen, MemberConfig, NodeConfig, Override, Sources};
 use quorate_server::ServeError;
 use quorate_strategies::{Member, NodeId};
 use std::fs;
@@ -72,28 +72,27 @@ fn as_a_member(file: PathBuf) -> anyhow::Result<Sources> {
 pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     let Args { id, like, grpc, http, data, listen_grpc, listen_http, listen_redis, place } = args;
     let Place { weight, rack, data_center } = place;
-    let NodeSetup { base: like, mut extras, .. } = as_a_member(like)?.load_setup()?;
-    extras.found = Default::default();
-    if like.listen_redis().is_some() && listen_redis.is_none() {
+    let like = as_a_member(like)?.load()?;
+    if like.listen.redis.is_some() && listen_redis.is_none() {
         say(format!(
             "unlike the other node, {id} has no Redis port; `--listen-redis` gives it one"
         ));
     }
     let others = like.members.into_iter().filter(|member| member.id != id);
     let file = format!("{id}.yaml");
-    let earlier = Sources::from_file(&file).load_setup().ok();
+    let earlier = Sources::from_file(&file).load().ok();
     let mut config = NodeConfig {
         id,
         data: data.unwrap_or_else(|| id.to_string().into()),
         members: vec![MemberConfig { id, grpc, http, weight, rack, data_center }],
         join: others.map(|member| member.grpc).chain(like.join).collect(),
         replaces,
-        listen: Listen { grpc: listen_grpc, http: listen_http },
+        listen: Listen { grpc: listen_grpc, http: listen_http, redis: listen_redis },
         moved_from: None,
         seed: None,
+        found: Found::Auto,
         ..like
     };
-    config.set_listen_redis(listen_redis);
     config.check()?;
     quorate_server::check(&config).context("the file after `--like` does not suit the new node")?;
     config.cluster_id = match earlier {
@@ -103,7 +102,6 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
             runtime.block_on(quorate_server::cluster_id(&config)).map_err(ServeError::Join)?
         }
     };
-    let config = NodeSetup::new(config, extras);
     let text = serde_yaml::to_string(&config)?;
     let again = format!("`quorate serve --config {file}`");
     let is_new = !fs::exists(&file)?;

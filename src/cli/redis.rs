@@ -4,7 +4,7 @@ use super::access::ClusterArgs;
 use super::{keyspace, print_result};
 use quorate_api::keyspace::Keyspace;
 use quorate_client::Client;
-use quorate_config::{NodeSetup, Override, Sources};
+use quorate_config::{NodeConfig, Override, Sources};
 use serde_json::json;
 use std::process::ExitCode;
 
@@ -70,9 +70,9 @@ pub fn found_with_databases(sources: &mut Sources) {
 }
 
 /// What a user must know who has not asked for the databases.
-pub fn note_on_databases(config: &NodeSetup) -> Option<&'static str> {
+pub fn note_on_databases(config: &NodeConfig) -> Option<&'static str> {
     let has_all = config.cluster.keyspaces.iter().any(Keyspace::holds_database_zero);
-    (has_all && config.extras.cluster.profile.is_none()).then_some(
+    (has_all && config.cluster.profile.is_none()).then_some(
         "Redis clients have their own keys; to share those of HTTP and gRPC clients, found the \
          cluster with `--profile none`",
     )

@@ -4,7 +4,7 @@ mod log;
 mod overrides;
 
 use overrides::{Flags, Variables};
-use quorate_config::{Address, NodeSetup, Override, Sources};
+use quorate_config::{Address, NodeConfig, Override, Sources};
 use quorate_laboratory::internal::program;
 use quorate_server::{Security, StartOptions, UnderTest};
 use rustix::process::{Pid, getppid};
@@ -64,7 +64,7 @@ pub struct Args {
 /// Runs the node until it is asked to stop.
 pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     if args.schema {
-        super::print_json(quorate_schema::of::<NodeSetup>().as_value())?;
+        super::print_json(quorate_schema::of::<NodeConfig>().as_value())?;
         return Ok(ExitCode::SUCCESS);
     }
     // The nodes of an experiment must not open the folder in the user's QUORATE_DATA.
@@ -73,7 +73,7 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     let Args { allow_faults, power_cuts, first_start, .. } = args;
     let mut sources = args.settings.into_sources(&variables)?;
     if args.check {
-        return check(&sources.load_setup()?);
+        return check(&sources.load()?);
     }
     if let Some(parent) = args.die_with_parent {
         die_with_parent(parent)?;
@@ -82,10 +82,10 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
         quorate_server::internal::keep_breaches_in(dir)?;
     }
     if sources.file.is_none() && !sources.is_overridden("listen.redis") {
-        let address = default_redis(&sources.load_setup()?);
+        let address = default_redis(&sources.load()?);
         sources.overrides.push(Override::new("listen.redis", address.map(String::from)));
     }
-    if sources.file.is_none() && founds_with_redis(&sources.load_setup()?) {
+    if sources.file.is_none() && founds_with_redis(&sources.load()?) {
         super::redis::found_with_databases(&mut sources);
     }
     let mut start = StartOptions::from(UnderTest { allow_faults, power_cuts, first_start });
@@ -95,14 +95,14 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
 }
 
 /// Whether this node is about to found a cluster alone, and has a Redis port.
-fn founds_with_redis(config: &NodeSetup) -> bool {
+fn founds_with_redis(config: &NodeConfig) -> bool {
     let is_new = !quorate_server::has_cluster(&config.data);
     let is_alone = config.members.len() == 1 && config.join.is_empty();
-    is_new && is_alone && config.cluster_id.is_none() && config.listen_redis().is_some()
+    is_new && is_alone && config.cluster_id.is_none() && config.listen.redis.is_some()
 }
 
 /// Always on loopback, wherever the other ports are: a firewall may know only those.
-fn default_redis(config: &NodeSetup) -> Option<Address> {
+fn default_redis(config: &NodeConfig) -> Option<Address> {
     let (grpc, http) = config.listens_at()?;
     let host = grpc.to_string().parse::<SocketAddrV4>().ok().map(|it| *it.ip());
     let host = host.filter(Ipv4Addr::is_loopback).unwrap_or(Ipv4Addr::LOCALHOST);
@@ -110,7 +110,7 @@ fn default_redis(config: &NodeSetup) -> Option<Address> {
     (port != http.port()).then(|| SocketAddr::from((host, port)).into())
 }
 
-fn check(config: &NodeSetup) -> anyhow::Result<ExitCode> {
+fn check(config: &NodeConfig) -> anyhow::Result<ExitCode> {
     log::filter(config.cluster.log.as_deref())?;
     quorate_server::check(config)?;
     for warning in Security::load(config)?.warnings() {
@@ -123,9 +123,9 @@ fn check(config: &NodeSetup) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn summary(config: &NodeSetup) -> String {
+fn summary(config: &NodeConfig) -> String {
     let ports = config.listens_at().map(|(grpc, http)| format!("grpc {grpc}, http {http}"));
-    let redis = config.listen_redis().map(|it| format!(", redis {it}")).unwrap_or_default();
+    let redis = config.listen.redis.as_ref().map(|it| format!(", redis {it}")).unwrap_or_default();
     format!("{}, {}{redis}, data {}", config.id, ports.unwrap_or_default(), config.data.display())
 }
 
@@ -144,7 +144,7 @@ fn serve(
 ) -> anyhow::Result<ExitCode> {
     start.file.clone_from(&sources.file);
     sources.machine_bytes = quorate_platform::memory_bytes();
-    let config = sources.load_setup()?;
+    let config = sources.load()?;
     let log = log::start(log::filter(config.cluster.log.as_deref())?, log_json);
     if config.cluster.huge_pages
         && let Err(error) = use_huge_pages(&sources)
@@ -162,8 +162,7 @@ fn serve(
     let security = Security::load(&config)?;
     let (running, credentials) = (config.clone(), security.clone());
     on_hangup(move || {
-        let mut current =
-            if can_reread(&sources) { sources.load_setup()? } else { running.clone() };
+        let mut current = if can_reread(&sources) { sources.load()? } else { running.clone() };
         let filter = log::filter(current.cluster.log.as_deref())?;
         credentials.reload()?;
         log.reload(filter)?;
@@ -173,7 +172,7 @@ fn serve(
         }
         Ok(())
     })?;
-    quorate_server::run_setup(config, start, security, Box::pin(stop_signal()))?;
+    quorate_server::run(config, start, security, Box::pin(stop_signal()))?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -12,24 +12,21 @@
 //! `quorate serve --config node.yaml` reads a node's file; an experiment writes one for each of its
 //! processes. Unknown fields are errors that name the known ones, and every error says where it is.
 //!
-//! These structs are exhaustive, so they never gain a field. [`NodeSetup`] adds the later settings.
+//! A release refuses a file with a field that it does not know. So a new setting is written only if
+//! it differs from its default, and a node that is rolled back can read its file.
 //!
 //! # Caveats
 //!
 //! SIGHUP reloads certificates, tokens and the log filter. Other changes need a restart.
 
 mod address;
-mod deprecated;
 mod engine;
-#[doc(hidden)]
-pub mod internal;
 mod keyspaces;
 mod limits;
 mod memory;
-mod node_file;
+mod redis;
 mod replication;
 mod security;
-mod setup;
 mod sources;
 mod warnings;
 
@@ -41,19 +38,19 @@ pub use engine::{
 pub use limits::Limits;
 use quorate_api::Level;
 use quorate_api::factor::Factor;
+use quorate_api::guarantees::ReadRepair;
 use quorate_api::keyspace::Keyspace;
 use quorate_schema::yaml::Malformed;
 use quorate_schema::{OutOfRange, check};
+use quorate_strategies::internal::AnyChoice;
 use quorate_strategies::{
     Choice, Compaction, Conflict, Detection, Handoff, Member, NodeId, Partitioning, Repair,
+    Selection,
 };
+pub use redis::{Profile, RedisCounts, RedisMulti};
 use schemars::JsonSchema;
 pub use security::{Tls, TlsMode};
 use serde::{Deserialize, Serialize};
-pub use setup::{
-    ClusterExtras, Found, LimitsExtras, NodeExtras, NodeSetup, Profile, RedisCounts, RedisMulti,
-    ReplicationExtras, StrategiesExtras, TimingExtras,
-};
 pub use sources::{Override, Sources};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -65,7 +62,7 @@ pub const REPLICAS_MAX: usize = Factor::MAX;
 pub const IN_FLIGHT_MAX: usize = 1 << 20;
 
 /// Everything that a node is started with.
-#[derive(Clone, Debug, PartialEq, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NodeConfig {
     /// This node's id in `members`.
@@ -92,7 +89,6 @@ pub struct NodeConfig {
     /// Local bind addresses, if different from those in `members`, e.g. in a container or behind
     /// NAT.
     #[serde(default)]
-    #[schemars(with = "node_file::Listen")]
     pub listen: Listen,
     #[serde(default)]
     pub cluster: ClusterConfig,
@@ -103,14 +99,31 @@ pub struct NodeConfig {
     #[serde(default = "one")]
     #[schemars(range(min = 1, max = 256))]
     pub threads: usize,
+    /// Whether a node with an empty data folder founds the cluster in `members` by itself. With
+    /// `auto` it does after 5 s without a sign of an existing one. With `never` it waits for a
+    /// member, or for `quorate cluster init`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = "auto"))]
+    pub found: Found,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Found {
+    #[default]
+    Auto,
+    Never,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 fn one() -> usize {
     1
 }
 
-/// Addresses of the node's own machine, such as `0.0.0.0:7101` for all its interfaces. For
-/// `listen.redis`, see [`NodeConfig::set_listen_redis`].
+/// Addresses of the node's own machine, such as `0.0.0.0:7101` for all its interfaces.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Listen {
@@ -118,6 +131,9 @@ pub struct Listen {
     pub grpc: Option<Address>,
     /// Bind address for HTTP.
     pub http: Option<Address>,
+    /// Bind address for Redis clients. Without it, the node has no Redis port.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub redis: Option<Address>,
 }
 
 /// Where a member is reached and what it can carry.
@@ -192,10 +208,26 @@ pub struct ClusterConfig {
     /// balancer. IP addresses, `localhost` and the names in `members` and `listen` always work.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub http_hosts: Vec<String>,
-    /// See [`NodeConfig::listen_redis`].
-    #[doc(hidden)]
-    #[serde(skip)]
-    pub listen_redis: Option<Address>,
+    /// With `redis`, a new cluster has 16 Redis databases whose keys are all linearizable. An
+    /// existing cluster gains databases 1 to 15, and database 0 keeps its keys.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub profile: Option<Profile>,
+    /// With `refuse`, a Redis `MSET`, `DEL` or `MULTI` block with several keys is refused, and a
+    /// pipeline takes effect in order. With `batch`, they all run concurrently for different keys,
+    /// and are atomic and ordered only for each key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("default" = "refuse"))]
+    pub redis_multi: Option<RedisMulti>,
+    /// What becomes of the Redis commands `DEL`, `INCR`, `SADD` and `SREM` on keys that are not
+    /// linearizable: `refuse`, or `estimate`, with which two clients can get the same count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("default" = "refuse"))]
+    pub redis_counts: Option<RedisCounts>,
+    /// Threads that read, write and encrypt for the connections of Redis clients and of the Rust
+    /// library. With 0, the thread that runs the protocol does that. Each needs a free core.
+    #[serde(skip_serializing_if = "is_default")]
+    #[schemars(range(min = 0, max = 64), extend("default" = 0))]
+    pub io_threads: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -227,6 +259,8 @@ pub struct Replication {
     /// Prefixes of linearizable keys. Their writes use Paxos, and `If-Match` is compare-and-set.
     /// `[""]` selects all keys.
     pub linearizable: Vec<String>,
+    /// How a read repairs the stale replicas that it meets.
+    pub read_repair: ReadRepair,
 }
 
 impl Replication {
@@ -255,6 +289,7 @@ impl Default for Replication {
             sloppy: false,
             remove_failed: false,
             linearizable: Vec::new(),
+            read_repair: ReadRepair::default(),
         }
     }
 }
@@ -276,6 +311,9 @@ pub struct Strategies {
     pub detection: Choice<Detection>,
     pub handoff: Choice<Handoff>,
     pub repair: Choice<Repair>,
+    #[serde(skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = Choice::<Selection>::default()))]
+    pub selection: Choice<Selection>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -321,6 +359,26 @@ pub struct Timing {
     /// owners confirm them. Also the maximum request timeout.
     #[schemars(range(min = 1, max = 2_000_000_000))]
     pub tombstone_grace_ms: u32,
+    /// Time in which the periodic scrub reads all records of a node once. 0 turns it off.
+    #[serde(skip_serializing_if = "is_a_week")]
+    #[schemars(range(min = 0, max = 1_000_000_000), extend("default" = WEEK_S))]
+    pub scrub_interval_s: u32,
+    /// Requests that take this long enter the slow log, and `status` warns of a disk that does.
+    /// 0 turns both off.
+    #[serde(skip_serializing_if = "is_usual_threshold")]
+    #[schemars(range(min = 0, max = 3_600_000), extend("default" = SLOW_MS))]
+    pub slow_ms: u32,
+}
+
+const WEEK_S: u32 = 7 * 86_400;
+const SLOW_MS: u32 = 100;
+
+fn is_a_week(seconds: &u32) -> bool {
+    *seconds == WEEK_S
+}
+
+fn is_usual_threshold(ms: &u32) -> bool {
+    *ms == SLOW_MS
 }
 
 impl Default for Timing {
@@ -337,6 +395,8 @@ impl Default for Timing {
             gossip_interval_ms: 1_000,
             max_clock_drift_ms: 10_000,
             tombstone_grace_ms: 3_600_000,
+            scrub_interval_s: WEEK_S,
+            slow_ms: SLOW_MS,
         }
     }
 }
@@ -454,7 +514,7 @@ impl NodeConfig {
     /// Where this node listens, for gRPC and for HTTP. None: it is no member.
     pub fn listens_at(&self) -> Option<(&Address, &Address)> {
         let own = self.members.iter().find(|member| member.id == self.id)?;
-        let Listen { grpc, http } = &self.listen;
+        let Listen { grpc, http, .. } = &self.listen;
         Some((grpc.as_ref().unwrap_or(&own.grpc), http.as_ref().unwrap_or(&own.http)))
     }
 }
@@ -501,6 +561,25 @@ impl ClusterConfig {
         self.check_http_hosts()?;
         self.check_keyspaces()?;
         self.replication.check(nodes).map_err(|refused| refused.within("cluster.replication"))
+    }
+
+    /// The strategies that a node with these settings runs.
+    pub fn chosen_strategies(&self) -> Vec<AnyChoice> {
+        let own = self.strategies.clone();
+        let mut all = vec![
+            AnyChoice::Partitioning(own.partitioning),
+            AnyChoice::Conflict(own.conflict),
+            AnyChoice::Detection(own.detection),
+            AnyChoice::Handoff(own.handoff),
+            AnyChoice::Repair(own.repair),
+            AnyChoice::Selection(own.selection),
+        ];
+        let compacts = matches!(self.engine, EngineConfig::Lsm(_));
+        all.extend(compacts.then_some(AnyChoice::Compaction(own.compaction)));
+        all.extend(
+            self.keyspaces.iter().filter_map(|it| it.conflict.clone()).map(AnyChoice::Conflict),
+        );
+        all
     }
 }
 

@@ -61,6 +61,12 @@ pub struct Limits {
     #[serde(skip_serializing_if = "is::<CONNECTIONS>")]
     #[schemars(range(min = 24, max = 1_000_000), extend("default" = CONNECTIONS))]
     pub connections: usize,
+    /// Rate limit for what all background jobs of a node read together. Each record counts 256
+    /// bytes more than it has. Default: 64 MiB/s while the node serves requests, apart from
+    /// streamed blocks; otherwise no limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 100_000_000))]
+    pub background_kib_per_s: Option<u64>,
     /// [`RECORD_BYTES`]. Only scenarios lower it, so that their short values reach it.
     #[serde(skip)]
     pub record_bytes: usize,
@@ -101,6 +107,7 @@ impl Default for Limits {
             memory_mib: None,
             buffer_mib: BUFFER_MIB,
             connections: CONNECTIONS,
+            background_kib_per_s: None,
             record_bytes: RECORD_BYTES,
             clock_check: true,
             stagger: true,

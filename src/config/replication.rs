@@ -3,7 +3,7 @@
 use crate::{ClusterConfig, ReadFanout, Replication};
 use quorate_api::Level;
 use quorate_api::factor::Factor;
-use quorate_api::guarantees::Defaults;
+use quorate_api::guarantees::{Defaults, ReadRepair};
 use quorate_schema::OutOfRange;
 use quorate_strategies::Member;
 use schemars::JsonSchema;
@@ -32,6 +32,12 @@ pub(crate) struct File {
     /// Prefixes of linearizable keys. Their writes use Paxos, and `If-Match` is compare-and-set.
     /// `[""]` selects all keys.
     linearizable: Vec<String>,
+    /// How a read repairs the stale replicas that it meets: `blocking` before it replies,
+    /// `background` afterwards, or `none`. Only `blocking` keeps a later read from returning an
+    /// older value.
+    #[serde(skip_serializing_if = "ReadRepair::blocks")]
+    #[schemars(extend("default" = "blocking"))]
+    read_repair: ReadRepair,
 }
 
 impl Default for File {
@@ -43,14 +49,16 @@ impl Default for File {
 impl From<Replication> for File {
     fn from(replication: Replication) -> File {
         let n = replication.factor();
-        let Replication { r, w, read_fanout, sloppy, remove_failed, linearizable, .. } =
-            replication;
-        File { n, r, w, read_fanout, sloppy, remove_failed, linearizable }
+        let Replication {
+            r, w, read_fanout, sloppy, remove_failed, linearizable, read_repair, ..
+        } = replication;
+        File { n, r, w, read_fanout, sloppy, remove_failed, linearizable, read_repair }
     }
 }
 
 impl From<File> for Replication {
-    fn from(File { n, r, w, read_fanout, sloppy, remove_failed, linearizable }: File) -> Self {
+    fn from(file: File) -> Self {
+        let File { n, r, w, read_fanout, sloppy, remove_failed, linearizable, read_repair } = file;
         let (n, data_centers, next_factor) = (n.total(), n.data_centers(), None);
         Self {
             n,
@@ -62,6 +70,7 @@ impl From<File> for Replication {
             sloppy,
             remove_failed,
             linearizable,
+            read_repair,
         }
     }
 }
@@ -72,7 +81,7 @@ impl Replication {
     }
 
     pub fn defaults(&self) -> Defaults {
-        Defaults::new(self.r, self.w, self.sloppy)
+        Defaults::new(self.r, self.w, self.sloppy).with_read_repair(self.read_repair)
     }
 
     /// Sets `n` and `data_centers`.

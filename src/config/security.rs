@@ -76,7 +76,7 @@ impl ClusterConfig {
 impl NodeConfig {
     /// Where the node listens, on all its ports.
     fn listeners(&self) -> impl Iterator<Item = &Address> {
-        self.listens_at().into_iter().flat_map(<[_; 2]>::from).chain(self.listen_redis())
+        self.listens_at().into_iter().flat_map(<[_; 2]>::from).chain(self.listen.redis.as_ref())
     }
 
     /// An address at which other machines would get full access that nobody has granted.

@@ -1,6 +1,6 @@
 //! A node's settings from an optional file, with overrides from flags and the environment.
 
-use crate::{ConfigError, EngineConfig, NodeConfig, NodeSetup, Profile};
+use crate::{ConfigError, EngineConfig, NodeConfig, Profile};
 use quorate_schema::OutOfRange;
 use quorate_schema::yaml::{self, Malformed};
 use serde_json::{Map, Value, json};
@@ -56,7 +56,6 @@ impl FromStr for Override {
 
 /// Where a node's settings come from. The default is a single node on loopback.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Sources {
     pub file: Option<PathBuf>,
     /// Applied to the file, in order.
@@ -74,13 +73,8 @@ impl Sources {
         Sources { file: Some(file.into()), ..Sources::default() }
     }
 
-    /// Like [`Sources::load_setup`], but refuses a setting that [`NodeConfig`] cannot hold.
-    pub fn load(&self) -> Result<NodeConfig, ConfigError> {
-        self.load_setup()?.into_base("Sources::load_setup").map_err(|it| self.invalid(it))
-    }
-
     /// Reads, merges and checks the settings. Relative paths are relative to the file.
-    pub fn load_setup(&self) -> Result<NodeSetup, ConfigError> {
+    pub fn load(&self) -> Result<NodeConfig, ConfigError> {
         let (mut config, text) = self.load_with_text()?;
         let document = yaml::read(&text).unwrap_or_default();
         let default = crate::memory::default_mib(&document, self.machine_bytes);
@@ -91,29 +85,28 @@ impl Sources {
             let limits = &mut config.cluster.limits;
             limits.buffer_mib = crate::memory::default_buffer_mib(limits);
         }
-        let has_profile = config.extras.cluster.profile == Some(Profile::Redis);
+        let has_profile = config.cluster.profile == Some(Profile::Redis);
         if has_profile && document["cluster"]["limits"].get("key_bytes").is_none() {
             config.cluster.limits.key_bytes = REDIS_KEY_BYTES;
         }
         Ok(config)
     }
 
-    fn load_with_text(&self) -> Result<(NodeSetup, String), ConfigError> {
+    fn load_with_text(&self) -> Result<(NodeConfig, String), ConfigError> {
         let text = self.plain_file().map_or_else(|| self.merged(), read_text)?;
-        let mut setup = NodeSetup::from_yaml(&text).map_err(|error| {
+        let mut config: NodeConfig = yaml::read(&text).map_err(|error| {
             let mut malformed = Malformed::new(&text, &error);
             // The user has never seen the merged text.
             malformed.line = malformed.line.filter(|_| self.plain_file().is_some());
             ConfigError::Parse { path: self.name(), malformed }
         })?;
-        setup.extras.apply_profile(&mut setup.base);
-        let checked = setup.extras.check().and_then(|()| setup.base.check());
-        checked.map_err(|it| self.invalid(it))?;
+        config.cluster.apply_profile();
+        config.check().map_err(|it| self.invalid(it))?;
         if let Some(folder) = self.file.as_deref().and_then(Path::parent) {
-            setup.data = folder.join(&setup.data);
-            setup.cluster.resolve_paths(folder);
+            config.data = folder.join(&config.data);
+            config.cluster.resolve_paths(folder);
         }
-        Ok((setup, text))
+        Ok((config, text))
     }
 
     /// The file, if nothing overrides it.
@@ -199,7 +192,7 @@ fn read_partial(file: &Path) -> Result<Value, ConfigError> {
     let path = || file.display().to_string();
     let text = read_text(file)?;
     let malformed = |it| ConfigError::Parse { path: path(), malformed: Malformed::new(&text, &it) };
-    if let Err(error) = NodeSetup::from_yaml(&text)
+    if let Err(error) = yaml::read::<NodeConfig>(&text)
         && !matches!(error.without_snippet(), serde_yaml::Error::SerdeMissingField { .. })
     {
         return Err(malformed(error));

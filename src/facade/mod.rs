@@ -47,8 +47,8 @@ pub mod node {
     pub use quorate_protocol::{
         Address, BadSettings, Boot, Branch, CLOCK_AHEAD, ClientTag, Counters, DelayHistogram,
         Delays, Effect, Event, HAS_LEFT, Health, Histogram, InFlight, Input, MemberChange,
-        MemberStatus, Node, Now, Outcomes, Placed, Placing, Routing, Settings, Setup, Space,
-        Status, Ticket, Timer, cursor, keeps_copies, next_actor, storage, topology,
+        MemberStatus, Node, Now, Outcomes, Placed, Placing, Routing, Settings, Space, Status,
+        Ticket, Timer, cursor, keeps_copies, next_actor, storage, topology,
     };
 
     #[deprecated(note = "use `Health`")]
@@ -121,7 +121,7 @@ pub mod server {
         BOOTSTRAPPED, CHECKPOINT, ENGINE, IdentityError, STREAMED, Security, ServeError,
         StartOptions, UnderTest, check, check_location, checkpoint_of, client_key, cluster_id,
         copy_identity, holds_first_format, is_first_format, mark_incomplete, mark_restored,
-        migrate, run_setup, run_with,
+        migrate,
     };
 
     /// Runs a node on the calling thread until `stop` completes.
@@ -132,6 +132,7 @@ pub mod server {
         config: crate::config::NodeConfig,
         stop: impl Future<Output = ()>,
     ) -> Result<(), ServeError> {
-        quorate_server::run(config, UnderTest::default(), Box::pin(stop))
+        let security = Security::load(&config)?;
+        quorate_server::run(config, StartOptions::default(), security, Box::pin(stop))
     }
 }

@@ -8,7 +8,7 @@
 //! This is plumbing for the other crates of this project. It may change in any release.
 
 use crate::{BadSettings, Boot, ClientTag, Effect, Input, Node, Now, Placed, Placing};
-use crate::{Preparation, Routing, Setup, Space};
+use crate::{Preparation, Routing, Settings, Space};
 use quorate_api::RequestId;
 use quorate_api::cluster::{Agreement, Features};
 use quorate_api::guarantees::Defaults;
@@ -29,7 +29,7 @@ pub use crate::witnesses::Marks;
 
 /// All that a node is told when it starts.
 pub struct Start {
-    pub setup: Setup,
+    pub settings: Settings,
     /// The placement for these settings, if the shell has it already.
     pub routing: Option<Arc<Routing>>,
     pub boot: Boot,

@@ -7,7 +7,7 @@
 //! The default budget holds only while the node serves requests. Blocks cost the event loop little,
 //! so they are outside it, and the shell paces their threads.
 
-use crate::Setup;
+use crate::Settings;
 use crate::walk::{PageSize, size};
 use bytes::Bytes;
 use quorate_api::jobs::{Cost, Job, Progress};
@@ -50,8 +50,8 @@ pub(crate) struct Jobs {
 }
 
 impl Jobs {
-    pub fn new(settings: &Setup) -> Jobs {
-        let fixed = settings.extras.limits.background_kib_per_s;
+    pub fn new(settings: &Settings) -> Jobs {
+        let fixed = settings.limits.background_kib_per_s;
         Jobs {
             costs: Default::default(),
             bytes_per_s: fixed.unwrap_or(DEFAULT_KIB_PER_S).max(1) << 10,

@@ -2,7 +2,7 @@
 
 use crate::key_protocol::KeyProtocol;
 use crate::storage::{self, SYSTEM_PREFIX};
-use crate::{Setup, purge, settings};
+use crate::{Settings, purge};
 use quorate_api::Failure;
 use quorate_api::cluster::SharedSettings;
 use quorate_api::factor::Factor;
@@ -66,16 +66,16 @@ impl Keyspaces {
     }
 
     /// Returns whether this is news. Then [`Self::assess`] must follow.
-    pub fn note_defaults(&mut self, own: &Setup, peer: NodeId, defaults: Defaults) -> bool {
-        self.peer_defaults.insert(peer, defaults).unwrap_or(settings::defaults(own)) != defaults
+    pub fn note_defaults(&mut self, own: &Settings, peer: NodeId, defaults: Defaults) -> bool {
+        self.peer_defaults.insert(peer, defaults).unwrap_or(own.replication.defaults()) != defaults
     }
 
     /// Computes the guarantees, after a change of the keyspaces, the members or their defaults.
-    pub fn assess(&mut self, settings: &Setup) {
+    pub fn assess(&mut self, settings: &Settings) {
         self.guarantees = self.guarantees_with(settings, &settings.replication.factor());
     }
 
-    pub fn guarantees_with(&self, settings: &Setup, factor: &Factor) -> Vec<Guarantees> {
+    pub fn guarantees_with(&self, settings: &Settings, factor: &Factor) -> Vec<Guarantees> {
         let keyspaces = Vec::from_iter(self.active.iter().map(|it| it.0.clone()));
         self.guarantees_for(&keyspaces, settings, factor)
     }
@@ -84,11 +84,11 @@ impl Keyspaces {
     pub fn guarantees_for(
         &self,
         keyspaces: &[Keyspace],
-        settings: &Setup,
+        settings: &Settings,
         factor: &Factor,
     ) -> Vec<Guarantees> {
         let peers = settings.addresses.keys().filter_map(|id| self.peer_defaults.get(id).copied());
-        let defaults = Vec::from_iter(peers.chain([settings::defaults(settings)]));
+        let defaults = Vec::from_iter(peers.chain([settings.replication.defaults()]));
         guarantees::of(keyspaces, &settings.conflict, factor, &settings.topology.members, &defaults)
     }
 

@@ -134,7 +134,7 @@ pub use node::Node;
 pub use placing::{Placed, Placing};
 pub use readiness::{CLOCK_AHEAD, HAS_LEFT};
 pub use routing::Routing;
-pub use settings::{Address, BadSettings, Boot, Settings, Setup, keeps_copies};
+pub use settings::{Address, BadSettings, Boot, Settings, keeps_copies};
 pub use status::{
     Counters, Health, Histogram, InFlight, MemberChange, MemberStatus, Outcomes, Status,
 };

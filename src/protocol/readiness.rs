@@ -95,7 +95,7 @@ impl View<'_> {
     }
 
     fn reaches_all_ranges(&self) -> bool {
-        let Settings { replication, topology, .. } = &self.settings.base;
+        let Settings { replication, topology, .. } = &self.settings;
         let is_alive = |id| self.membership.health(id).is_alive();
         let alive = || topology.members.iter().filter(|member| is_alive(member.id)).count();
         replication.sloppy && alive() > replication.n / 2

@@ -2,23 +2,14 @@
 
 use quorate_api::Level;
 use quorate_api::cluster::{Agreement, SharedSettings};
-use quorate_api::guarantees::Defaults;
-use quorate_config::{ClusterExtras, Limits, NodeConfig, Replication, Timing};
-use quorate_schema::{Extended, OutOfRange, check};
+use quorate_config::{Limits, NodeConfig, Replication, Timing};
+use quorate_schema::{OutOfRange, check};
 use quorate_strategies::handoff::Kept;
 use quorate_strategies::{
-    Choice, Conflict, Detection, Handoff, NodeId, Partitioning, Repair, Topology,
+    Choice, Conflict, Detection, Handoff, NodeId, Partitioning, Repair, Selection, Topology,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// [`Settings`], and the later settings of the cluster.
-pub type Setup = Extended<Settings, ClusterExtras>;
-
-/// The settings of this node that bear on guarantees.
-pub(crate) fn defaults(settings: &Setup) -> Defaults {
-    settings.replication.defaults().with_read_repair(settings.extras.replication.read_repair)
-}
 
 /// The settings of a node. They change only with the topology.
 #[derive(Clone, Debug, PartialEq)]
@@ -42,6 +33,7 @@ pub struct Settings {
     pub detection: Choice<Detection>,
     pub handoff: Choice<Handoff>,
     pub repair: Choice<Repair>,
+    pub selection: Choice<Selection>,
     /// The seed for random choices, such as the next gossip partner.
     pub seed: u64,
 }
@@ -142,6 +134,7 @@ impl Settings {
             detection: strategies.detection.clone(),
             handoff: strategies.handoff.clone(),
             repair: strategies.repair.clone(),
+            selection: strategies.selection.clone(),
             seed: config.seed.unwrap_or(seed),
         }
     }

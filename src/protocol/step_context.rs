@@ -11,7 +11,7 @@ use super::membership::Membership;
 use super::passed_time::PassedTime;
 use super::routing::{Owners, Routing};
 use super::summary::RecordSummary;
-use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup};
+use super::{Branch, ClientTag, Counters, Effect, Event, Now, Settings};
 use bytes::Bytes;
 use quorate_api::cluster::{Agreement, PROBES};
 use quorate_api::extension::{Extension, Probe};
@@ -37,7 +37,7 @@ pub(super) struct Loopback {
 pub(super) struct StepContext<'a> {
     pub now: Now,
     pub incarnation: u64,
-    pub settings: &'a Setup,
+    pub settings: &'a Settings,
     pub routing: &'a Routing,
     pub keyspaces: &'a Keyspaces,
     pub hint_keeper: &'a dyn HintKeeper,

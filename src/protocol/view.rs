@@ -7,14 +7,14 @@ use crate::peer_clocks::PeerClocks;
 use crate::readiness::Hearsay;
 use crate::replica::Replica;
 use crate::topology::ClusterState;
-use crate::{Boot, Health, Routing, Setup};
+use crate::{Boot, Health, Routing, Settings};
 use quorate_strategies::NodeId;
 
 pub(crate) struct View<'a> {
     /// The monotonic time of the latest step.
     pub now_us: u64,
     pub boot: Boot,
-    pub settings: &'a Setup,
+    pub settings: &'a Settings,
     pub routing: &'a Routing,
     pub keyspaces: &'a Keyspaces,
     pub membership: &'a Membership,

@@ -5,15 +5,15 @@ use super::ServeError;
 use super::identity::Identity;
 use super::layout::{self, Layout};
 use quorate_api::cluster::supported_features;
-use quorate_config::{EngineConfig, NodeSetup, Replication};
+use quorate_config::{EngineConfig, NodeConfig, Replication};
 use quorate_engine::Engine;
 use quorate_protocol::internal::{self, BlockSizes, Disk, Output, Shell, Start};
-use quorate_protocol::{Node, Now, Settings, Setup};
+use quorate_protocol::{Node, Now, Settings};
 
 pub use quorate_protocol::internal::Data;
 
 pub fn settings(
-    config: &NodeSetup,
+    config: &NodeConfig,
     identity: &Identity,
     seeks: bool,
 ) -> Result<Settings, ServeError> {
@@ -22,18 +22,19 @@ pub fn settings(
     identity.apply(&mut settings)?;
     if seeks && config.cluster_id.is_some() {
         // Its file need not describe a cluster that could run.
-        settings.replication = Replication { n: 1, ..Replication::default() };
+        let read_repair = settings.replication.read_repair;
+        settings.replication = Replication { n: 1, read_repair, ..Replication::default() };
     }
     Ok(settings)
 }
 
-pub fn fingerprint(config: &NodeSetup, identity: &Identity) -> u64 {
+pub fn fingerprint(config: &NodeConfig, identity: &Identity) -> u64 {
     identity.fingerprint().unwrap_or_else(|| layout::fingerprint(config, identity.founding()))
 }
 
 /// The node, with its first effects.
 pub fn node(
-    config: &NodeSetup,
+    config: &NodeConfig,
     (identity, engine): (&Identity, &dyn Engine),
     settings: Settings,
     data: Data,
@@ -57,7 +58,7 @@ pub fn node(
     // Whatever else changes an engine also marks it as incomplete.
     let is_untouched = matches!(data, Data::Whole | Data::Partial) && disk.summary.is_none();
     let start = Start {
-        setup: Setup::new(settings, config.extras.cluster.clone()),
+        settings,
         routing: None,
         boot: identity.boot(),
         features: supported_features(),
@@ -82,7 +83,7 @@ pub fn node(
 }
 
 /// The blocks that wait or are being loaded take up to three tables of memory.
-fn block_sizes(config: &NodeSetup) -> BlockSizes {
+fn block_sizes(config: &NodeConfig) -> BlockSizes {
     let (usual, limits) = (BlockSizes::USUAL, &config.cluster.limits);
     let table_bytes = limits.queue_bytes(usual.table_bytes * 3) / 3;
     let loaders =

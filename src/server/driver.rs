@@ -130,7 +130,7 @@ pub struct State {
     newer_self: Option<u64>,
     /// None: the node has its cluster.
     search: Option<Box<search::Search>>,
-    pub file: Option<Box<quorate_config::NodeSetup>>,
+    pub file: Option<Box<quorate_config::NodeConfig>>,
     logged_warnings: Vec<String>,
     losses: super::losses::Log,
     /// Why this node cannot go on.
@@ -162,8 +162,8 @@ fn kind_of(request: &Request) -> Kind {
 
 impl Driver {
     /// Applies what the node file says to the shell around the node.
-    pub fn configure(&mut self, config: &quorate_config::NodeSetup) {
-        self.state.slow_log.threshold_us = u64::from(config.extras.cluster.timing.slow_ms) * 1_000;
+    pub fn configure(&mut self, config: &quorate_config::NodeConfig) {
+        self.state.slow_log.threshold_us = u64::from(config.cluster.timing.slow_ms) * 1_000;
         self.state.stragglers = stragglers::Stragglers::new(config.cluster.timing.hedge_ms);
         self.storage.configure(config);
         self.state.file = Some(config.clone().into());

@@ -4,7 +4,7 @@
 //! or on the network then tells that start from the first one. So once a cluster has two members,
 //! each founder keeps a mark beside its node file. With that, it acts as with `found: never`.
 
-use quorate_config::{Found, NodeSetup};
+use quorate_config::{Found, NodeConfig};
 use std::fs::File;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -25,10 +25,10 @@ pub enum Founder {
 }
 
 impl Founder {
-    pub fn of(config: &NodeSetup, file: Option<&Path>, is_throwaway: bool) -> Founder {
+    pub fn of(config: &NodeConfig, file: Option<&Path>, is_throwaway: bool) -> Founder {
         let is_named = config.cluster_id.is_some() || !config.join.is_empty();
         match file.filter(|it| it.is_file()).and_then(|it| it.canonicalize().ok()) {
-            _ if is_named || is_throwaway || config.extras.found != Found::Auto => Founder::Never,
+            _ if is_named || is_throwaway || config.found != Found::Auto => Founder::Never,
             Some(file) => Founder::Unless(file.with_added_extension("founded")),
             None => Founder::Always,
         }

@@ -14,7 +14,7 @@ use quorate_api::cluster::portable_partitioning;
 use quorate_api::scan::Page;
 use quorate_api::trace::Trace;
 use quorate_api::{Failure, Reply, Request};
-use quorate_config::NodeSetup;
+use quorate_config::NodeConfig;
 use quorate_engine::Stats;
 use quorate_protocol::{Health, MemberChange};
 use quorate_strategies::Member;
@@ -32,7 +32,7 @@ pub const STOPPING: &str = "the node is stopping";
 pub struct NodeHandle {
     pub inbox: Sender,
     pub shared: Arc<Shared>,
-    pub config: NodeSetup,
+    pub config: NodeConfig,
     pub storage: Arc<Storage>,
     pub bodies: Budget,
     /// Large HTTP responses are made and large gRPC messages are decoded one at a time. Small ones
@@ -61,15 +61,14 @@ impl NodeHandle {
     pub fn new(
         inbox: &Sender,
         shared: &Arc<Shared>,
-        config: NodeSetup,
+        config: NodeConfig,
         clocks: Clocks,
         storage: &Arc<Storage>,
         security: Arc<Security>,
         memory: Arc<Memory>,
     ) -> NodeHandle {
         let open = Arc::new(Calls::new(clocks, &config.cluster.timing, memory));
-        let (most, io_threads) =
-            (config.cluster.limits.connections, config.extras.cluster.io_threads);
+        let (most, io_threads) = (config.cluster.limits.connections, config.cluster.io_threads);
         let slots = Slots::new(most, io_threads, clocks, open.patience_us);
         NodeHandle {
             inbox: inbox.clone(),
@@ -283,7 +282,7 @@ impl NodeHandle {
 }
 
 /// Warns if so. Only `lsm` would read that way.
-fn has_blocking_reads(config: &NodeSetup) -> bool {
+fn has_blocking_reads(config: &NodeConfig) -> bool {
     let file = std::fs::File::open(config.data.join(super::identity::FILE));
     let blocks = matches!(config.cluster.engine, quorate_config::EngineConfig::Lsm(_))
         && file.is_ok_and(|it| quorate_platform::refuses_cached_reads(&it));

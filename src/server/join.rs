@@ -25,7 +25,7 @@ use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::factor::Factor;
 use quorate_api::guarantees::{self, Guarantees};
 use quorate_api::{Failure, Header, Message, Outcome, Reply};
-use quorate_config::{NodeConfig, NodeSetup};
+use quorate_config::NodeConfig;
 use quorate_protocol::Address;
 use quorate_protocol::topology::{ClusterState, EpochState, TopologyChange};
 use quorate_security::{Connector, Stream};
@@ -101,11 +101,9 @@ impl ClusterName {
 }
 
 /// What a node says about itself, as far as its file tells.
-pub fn own_info(config: &NodeSetup) -> NodeInfo {
+pub fn own_info(config: &NodeConfig) -> NodeInfo {
     let own = config.members.iter().find(|it| it.id == config.id).map(|it| it.grpc.to_string());
-    let read_repair = config.extras.cluster.replication.read_repair;
-    let defaults = config.cluster.replication.defaults().with_read_repair(read_repair);
-    NodeInfo::new(own.unwrap_or_default(), defaults)
+    NodeInfo::new(own.unwrap_or_default(), config.cluster.replication.defaults())
 }
 
 /// The addresses to ask. Only the id of its cluster lets a node trust a caller.
@@ -118,7 +116,7 @@ fn seeds(config: &NodeConfig, callers: &Callers) -> Vec<String> {
 ///
 /// # Errors
 /// If this node cannot join whoever is asked.
-pub async fn join(config: &NodeSetup, callers: &Callers) -> Result<(u64, EpochState), String> {
+pub async fn join(config: &NodeConfig, callers: &Callers) -> Result<(u64, EpochState), String> {
     let mut applicant = Applicant { layout: Layout::of(config), hello: Hello::new(None) };
     applicant.hello.node = Some(own_info(config).into());
     let change = MembersChange {

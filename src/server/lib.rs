@@ -116,7 +116,7 @@ pub use quorate_protocol::storage::{
 };
 pub use racks::missing_racks;
 pub use security::Security;
-pub use start::{ServeError, StartOptions, UnderTest, check, run, run_setup, run_with};
+pub use start::{ServeError, StartOptions, UnderTest, check, run};
 
 use std::time::Duration;
 

@@ -27,7 +27,7 @@ use super::{
     DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, checkpoint,
     faults, founding, http,
 };
-use quorate_config::{Address, EngineConfig, Found, NodeConfig, NodeSetup};
+use quorate_config::{Address, EngineConfig, Found, NodeConfig};
 use quorate_engine::EngineError;
 use quorate_protocol::founding::LISTEN_US;
 use quorate_protocol::topology::{ClusterState, EpochState};
@@ -150,49 +150,25 @@ impl From<UnderTest> for StartOptions {
 }
 
 /// Runs a node until `stop` completes, then stops it gracefully. Blocks, with a runtime of its own.
+/// The caller may keep a clone of `security` to reload it.
 ///
 /// # Errors
-/// If the node cannot start, if a listener fails, or if the engine cannot be closed.
+/// If the node cannot start, if a listener fails, if the engine cannot be closed, or if `security`
+/// was loaded from another configuration.
 pub fn run(
-    config: NodeConfig,
-    test: UnderTest,
-    // Not generic, so that the node is compiled here, and optimised as this crate is.
-    stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
-) -> Result<(), ServeError> {
-    let security = Security::load(&config)?;
-    run_with(config, test, security, stop)
-}
-
-/// Like [`run`], for a caller that keeps a clone of `security` to reload it.
-///
-/// # Errors
-/// Also if `security` was loaded from another configuration.
-pub fn run_with(
-    config: NodeConfig,
-    test: UnderTest,
-    security: Arc<Security>,
-    stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
-) -> Result<(), ServeError> {
-    run_setup(config.into(), test.into(), security, stop)
-}
-
-/// Like [`run_with`], with the settings that [`NodeConfig`] cannot hold.
-///
-/// # Errors
-/// As [`run_with`].
-pub fn run_setup(
-    mut config: NodeSetup,
+    mut config: NodeConfig,
     options: StartOptions,
     security: Arc<Security>,
+    // Not generic, so that the node is compiled here, and optimised as this crate is.
     mut stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
 ) -> Result<(), ServeError> {
     if !security.belongs_to(&config) {
         return Err(SecurityError::at("`security`", "loaded from another configuration").into());
     }
-    config.extras.apply_profile(&mut config.base);
+    config.cluster.apply_profile();
     let founder = Founder::of(&config, options.file.as_deref(), options.new_cluster);
     if founder.is_marked() {
-        config.extras.found = Found::Never;
+        config.found = Found::Never;
     }
     for it in config.warnings() {
         tracing::warn!("`{}` is {}; recommended: {}", it.field, it.found, it.allowed);
@@ -277,7 +253,7 @@ impl Listeners {
             listener.map_err(|source| ServeError::Bind { address, what, source })
         };
         let (grpc, http) = (bind(grpc, "`grpc`").await?, bind(http, "`http`").await?);
-        let redis = match config.listen_redis() {
+        let redis = match config.listen.redis.as_ref() {
             Some(address) => Some(bind(address, "`listen.redis`").await?),
             None => None,
         };
@@ -293,7 +269,7 @@ fn way_out(error: &EngineError) -> String {
 }
 
 /// Locks the data folder. A node that is no member yet asks to become one.
-async fn claim(config: &NodeSetup, ports: &mut Listeners) -> Result<Arc<Identity>, ServeError> {
+async fn claim(config: &NodeConfig, ports: &mut Listeners) -> Result<Arc<Identity>, ServeError> {
     let (layout, wall_s) = (Layout::of(config), wall_us() / 1_000_000);
     let identity = Identity::claim(&config.data, config.id, layout, wall_s)?;
     if identity.members().is_none() && !config.join.is_empty() {
@@ -329,7 +305,7 @@ fn refuse_files(config: &NodeConfig) -> Result<(), ServeError> {
 fn search(driver: &mut Driver, node: &Arc<NodeHandle>) {
     let config = &node.config;
     driver.state.begin_search(config, node.shared.fingerprint(), driver.now.mono_us);
-    if config.cluster_id.is_none() && config.extras.found == Found::Auto {
+    if config.cluster_id.is_none() && config.found == Found::Auto {
         // An empty node then waits for writes that may have counted on a lost disk.
         let wait = Duration::from_millis(config.cluster.timing.write_timeout_ms.into());
         node.shared.hold_requests(Duration::from_micros(2 * LISTEN_US) + wait);
@@ -350,8 +326,8 @@ fn check_data(storage: &Storage, identity: &Identity, is_new: bool) -> Result<Da
 }
 
 /// Checks the settings, binds the ports and migrates the data folder.
-async fn prepare(config: &NodeSetup, security: &Arc<Security>) -> Result<Listeners, ServeError> {
-    config.extras.check().map_err(BadSettings::from)?;
+async fn prepare(config: &NodeConfig, security: &Arc<Security>) -> Result<Listeners, ServeError> {
+    config.cluster.check(quorate_config::REPLICAS_MAX).map_err(BadSettings::from)?;
     check(config)?;
     let mut listeners = Listeners::bind(config, security).await?;
     refuse_files(config)?;
@@ -361,14 +337,14 @@ async fn prepare(config: &NodeSetup, security: &Arc<Security>) -> Result<Listene
 
 fn log_addresses(config: &NodeConfig) {
     if let Some((grpc, http)) = config.listens_at() {
-        let redis = config.listen_redis().map(tracing::field::display);
+        let redis = config.listen.redis.as_ref().map(tracing::field::display);
         tracing::info!(%grpc, %http, redis, data = %config.data.display(), "listening");
     }
 }
 
 impl Running {
     async fn start(
-        config: NodeSetup,
+        config: NodeConfig,
         (StartOptions { test, at_once, new_cluster, .. }, founder): (StartOptions, Founder),
         security: Arc<Security>,
     ) -> Result<Running, ServeError> {
@@ -414,7 +390,7 @@ impl Running {
         });
         let memory = Memory::new(config.cluster.limits.buffer_mib);
         let memory = Arc::new(memory.expecting(config.cluster.limits.value_bytes));
-        let threads = IoThreads::start(config.extras.cluster.io_threads, clocks, &inbox);
+        let threads = IoThreads::start(config.cluster.io_threads, clocks, &inbox);
         let mut driver = Driver {
             node,
             clocks,

@@ -31,7 +31,7 @@ use bytes::{Bytes, BytesMut};
 use durations::Durations;
 use loads::{Loads, Read, large_bytes};
 use parking_lot::{Condvar, Mutex};
-use quorate_config::{EngineConfig, NodeSetup, SyncPolicy};
+use quorate_config::{EngineConfig, NodeConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
 use quorate_protocol::internal::{TORN, ends_round};
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED, needs_sync};
@@ -306,10 +306,10 @@ impl Storage {
     }
 
     /// Applies the settings that are not those of the engine.
-    pub fn configure(&self, config: &NodeSetup) {
+    pub fn configure(&self, config: &NodeConfig) {
         let most = config.cluster.limits.queue_bytes(loads::UNTAKEN_BYTES);
         self.loads.state.lock().work.most_untaken_bytes = Some(most);
-        let slow_us = u64::from(config.extras.cluster.timing.slow_ms) * 1_000;
+        let slow_us = u64::from(config.cluster.timing.slow_ms) * 1_000;
         self.durations.slow_us.store(slow_us, Relaxed);
     }
 

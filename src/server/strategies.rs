@@ -2,7 +2,7 @@
 //! log, in its status, and to the experiment that has started it.
 
 use crate::ServeError;
-use quorate_config::NodeSetup;
+use quorate_config::NodeConfig;
 use quorate_strategies::internal::{AnyChoice, Breach, Scope, is_waiting, on_breach};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -59,12 +59,12 @@ pub fn keep_breaches_in(dir: &Path) -> std::io::Result<()> {
 }
 
 /// Declares the metrics of a node's strategies, and reports each new breach at once.
-pub fn watch(config: &NodeSetup) {
+pub fn watch(config: &NodeConfig) {
     on_breach(|_, breach| {
         tracing::error!("{breach}");
         write_file();
     });
-    let chosen = quorate_config::internal::strategies_of(&config.cluster, &config.extras.cluster);
+    let chosen = config.cluster.chosen_strategies();
     chosen.iter().map(AnyChoice::metrics).for_each(|it| Scope::of_process().declare(it));
 }
 

@@ -102,6 +102,7 @@ impl Config {
             detection: strategies.detection.clone(),
             handoff: strategies.handoff.clone(),
             repair: strategies.repair.clone(),
+            selection: strategies.selection.clone(),
             seed: stream(self.seed, Purpose::Node(id.0)),
         };
         ids().map(settings).collect()

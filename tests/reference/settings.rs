@@ -1,7 +1,7 @@
 //! The settings pages, from the JSON schemas that validate the files.
 
 use super::{publish, sentence, table};
-use quorate_config::{Engines, NodeSetup};
+use quorate_config::{Engines, NodeConfig};
 use quorate_laboratory::internal::Experiment;
 use quorate_schema::{Field, fields, of};
 use quorate_strategies::{
@@ -95,7 +95,7 @@ fn node_settings_are_current() {
     let intro = "The file that `quorate serve --config` reads. \
                  See [Configure and restart nodes](../operate/configuration.md).";
     let elsewhere = [("cluster.strategies", "strategies.md"), ("cluster.engine", "engines.md")];
-    let tables = block(of::<NodeSetup>().as_value(), "", &elsewhere);
+    let tables = block(of::<NodeConfig>().as_value(), "", &elsewhere);
     publish("node", "Node settings", &format!("{intro}\n\n{tables}"));
 }
 

@@ -23,7 +23,7 @@ pub(super) struct Args {
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     serve::start_log(false)?;
-    let config = Sources::from_file(&args.config).load_setup()?;
+    let config = Sources::from_file(&args.config).load()?;
     let data = config.data.display().to_string();
     anyhow::ensure!(config.data.is_dir(), "{data}: no such data folder");
     let migrated = quorate_server::migrate(&config, args.force)?;

@@ -26,7 +26,9 @@ pub(crate) fn why_the_same(one: &Planned, other: &Planned) -> &'static str {
     if one.cluster.engine.sync() != other.cluster.engine.sync() {
         "; allowed: `sync_interval_ms` with `sync: interval`, as in the axis `engine: [lsm: {sync: \
          always}, lsm: {sync: interval, sync_interval_ms: 10}]`"
-    } else if one.backend == Backend::Simulation && one.cluster != other.cluster {
+    } else if one.backend == Backend::Simulation
+        && one.cluster.without_adjustments() != other.cluster.without_adjustments()
+    {
         ", since the simulation has no threads and no storage engine; allowed: with `backend: \
          processes`"
     } else {
@@ -43,8 +45,11 @@ pub fn settings(
     extras: &ExperimentExtras,
 ) -> Vec<(String, String)> {
     let rest = json!({"network": network, "disk": disk, "load": load});
-    let blocks = [json!(cluster), json!(extras.cluster), rest, json!({"load": extras.load})];
-    blocks.iter().flat_map(|all| leaves("", all)).collect()
+    let main = leaves("", &json!(cluster.without_adjustments()));
+    let mut all = leaves("", &json!(cluster));
+    all.sort_by_key(|it| !main.contains(it));
+    all.extend([rest, json!({"load": extras.load})].iter().flat_map(|it| leaves("", it)));
+    all
 }
 
 pub fn leaves(path: &str, value: &Value) -> Vec<(String, String)> {

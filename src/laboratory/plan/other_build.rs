@@ -78,7 +78,6 @@ impl OtherBuild {
 
     /// Adds the extra settings of a trial. Those of the whole run stay with this build.
     pub(crate) fn with_extras(mut self, extras: &ExperimentExtras) -> OtherBuild {
-        self.spec.extras.cluster = extras.cluster.clone();
         self.spec.extras.load = extras.load.clone();
         self.spec.extras.serial_reads = extras.serial_reads;
         self

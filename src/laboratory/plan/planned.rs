@@ -80,10 +80,11 @@ impl Planned {
 
     /// Whether two trials may run on one cluster with one set of loaded records.
     ///
-    /// R and W travel with each request, so they do not matter here.
+    /// R and W travel with each request, so they do not matter here. Nor do fine adjustments, though
+    /// they need a restart.
     pub fn shares_cluster(&self, other: &Planned) -> bool {
         let settings = |planned: &Planned| {
-            let mut cluster = planned.cluster.clone();
+            let mut cluster = planned.cluster.without_adjustments();
             (cluster.replication.r, cluster.replication.w) = (Level::Quorum, Level::Quorum);
             cluster
         };

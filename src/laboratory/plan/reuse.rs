@@ -36,5 +36,9 @@ pub fn leave_damage(faults: &[Fault]) -> bool {
 
 /// Whether `next` runs on the cluster of `before`.
 pub fn can_follow(plan: &Plan, before: &Planned, next: &Planned) -> bool {
-    !needs_fresh(plan, before, next) && before.extras == next.extras
+    let mut cluster = next.cluster.clone();
+    // They travel with each request.
+    (cluster.replication.r, cluster.replication.w) =
+        (before.cluster.replication.r, before.cluster.replication.w);
+    !needs_fresh(plan, before, next) && before.cluster == cluster && before.extras == next.extras
 }

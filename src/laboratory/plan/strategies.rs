@@ -12,10 +12,7 @@ impl Planned {
         let (target, load) = (self.target.build(), &self.extras.load);
         let mut all = Vec::new();
         if !target.is_other() && !target.is_external() {
-            all = quorate_config::internal::strategies_of(
-                &self.cluster.config(),
-                &self.extras.cluster,
-            );
+            all = self.cluster.config().chosen_strategies();
         }
         // A simulated node has no tables.
         all.retain(|it| {

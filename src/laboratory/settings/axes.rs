@@ -3,9 +3,8 @@
 use super::extras::Experiment;
 use super::parse::{Source, path_of, set, unknown};
 use crate::common::error::SpecError;
-use quorate_config::ClusterExtras;
 use quorate_report::trial::{BACKEND_LABEL, TARGET_LABEL};
-use quorate_schema::{fields, of, yaml};
+use quorate_schema::yaml;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{MapAccess, Visitor};
 use serde::ser::SerializeMap;
@@ -16,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// Axes with a word of their own; every other axis is a path inside `cluster`, `network` or `disk`.
-const AXES: [&str; 27] = [
+const AXES: [&str; 31] = [
     BACKEND_LABEL,
     "binary",
     TARGET_LABEL,
@@ -44,6 +43,10 @@ const AXES: [&str; 27] = [
     "disk",
     "faults",
     "cluster",
+    "profile",
+    "redis_multi",
+    "redis_counts",
+    "io_threads",
 ];
 
 const NAMED_FAULTS: &str =
@@ -149,18 +152,16 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
         let message = format!("found the axis `{axis}`; allowed: `{own}`");
         return Err(source.error(&format!("matrix.{axis}"), message));
     }
-    let extra = fields(of::<ClusterExtras>().as_value()).into_iter().map(|it| it.name);
-    let known = Vec::from_iter(AXES.into_iter().chain(extra.filter(|it| !AXES.contains(it))));
-    if known.contains(&first.as_str()) {
+    if AXES.contains(&first.as_str()) {
         return Ok(());
     }
     let whole = path_of(&first).map(|path| inside(&path));
-    let message = match whole.filter(|path| known.contains(&root(path).as_str())) {
+    let message = match whole.filter(|path| AXES.contains(&root(path).as_str())) {
         _ if first == "seed" => "found the axis `seed`; allowed: `repeats`, each of which has a \
                                  seed of its own"
             .to_string(),
         Some(path) => format!("found the axis `{first}`; allowed: its whole path, `{path}`"),
-        None => unknown("axis", &first, &known),
+        None => unknown("axis", &first, &AXES),
     };
     Err(source.error(&format!("matrix.{axis}"), message))
 }

@@ -4,7 +4,6 @@ pub use super::clients::LoadExtras;
 
 use super::python::Paths;
 use super::spec::Spec;
-use quorate_config::ClusterExtras;
 use quorate_report::internal::{Axes, Search, Span};
 use quorate_report::plot::Description;
 use quorate_schema::Extended;
@@ -20,7 +19,6 @@ pub type Experiment = Extended<Spec, ExperimentExtras>;
 #[serde(default)]
 #[non_exhaustive]
 pub struct ExperimentExtras {
-    pub cluster: ClusterExtras,
     pub load: LoadExtras,
     /// A Python file with strategies, or a list of them, relative to this file. Needs the Python
     /// package.

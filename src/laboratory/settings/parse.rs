@@ -8,6 +8,7 @@ use super::extras::{Experiment, ExperimentExtras};
 use super::python::Paths;
 use super::spec::{ClusterSpec, Load, LoadMode, Phases, Spec};
 use crate::common::error::SpecError;
+use quorate_config::Strategies;
 use quorate_schema::text::read_file;
 use quorate_schema::yaml;
 use quorate_schema::yaml::{Malformed, place};
@@ -230,10 +231,12 @@ fn misplaced(error: &serde_yaml::Error) -> Option<String> {
 /// The path of a field that is inside a block, such as `cluster.strategies.conflict`.
 pub fn path_of(field: &str) -> Option<String> {
     let load = Load { rate: Some(1.0), outstanding: Some(1), ..Load::default() };
-    let blocks = json!({
+    let mut blocks = json!({
         "cluster": ClusterSpec::default(), "load": load, "phases": Phases::default(),
         "matrix": {"operations": []}
     });
+    // Its default is not written.
+    blocks["cluster"]["strategies"]["selection"] = json!(Strategies::default().selection);
     let extras = json!(ExperimentExtras::default());
     let mut queue = VecDeque::from([&blocks, &extras].map(|it| (String::new(), it)));
     while let Some((path, block)) = queue.pop_front() {

@@ -8,7 +8,9 @@ use super::axes::Matrix;
 use super::faults::{Fault, closed};
 use super::hosts::Place;
 use super::target::TargetChoice;
-use quorate_config::{ClusterConfig, Limits, Replication, Strategies, Timing};
+use quorate_config::{
+    ClusterConfig, Limits, Profile, RedisCounts, RedisMulti, Replication, Strategies, Timing,
+};
 use quorate_report::answer::{Conditions, Wanted};
 use quorate_report::trial::{PROCESSES, SIMULATION, Target};
 use quorate_simulator::{DiskSpeed, Link};
@@ -285,6 +287,30 @@ pub struct ClusterSpec {
     /// of its `key_prefix`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub keyspaces: Vec<quorate_api::keyspace::Keyspace>,
+    /// With `redis`, a new cluster has 16 Redis databases whose keys are all linearizable. An
+    /// existing cluster gains databases 1 to 15, and database 0 keeps its keys.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub profile: Option<Profile>,
+    /// With `refuse`, a Redis `MSET`, `DEL` or `MULTI` block with several keys is refused, and a
+    /// pipeline takes effect in order. With `batch`, they all run concurrently for different keys,
+    /// and are atomic and ordered only for each key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("default" = "refuse"))]
+    pub redis_multi: Option<RedisMulti>,
+    /// What becomes of the Redis commands `DEL`, `INCR`, `SADD` and `SREM` on keys that are not
+    /// linearizable: `refuse`, or `estimate`, with which two clients can get the same count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("default" = "refuse"))]
+    pub redis_counts: Option<RedisCounts>,
+    /// Threads that read, write and encrypt for the connections of Redis clients and of the Rust
+    /// library. With 0, the thread that runs the protocol does that. Each needs a free core.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schemars(range(min = 0, max = 64), extend("default" = 0))]
+    pub io_threads: usize,
+}
+
+fn is_zero(count: &usize) -> bool {
+    *count == 0
 }
 
 impl Default for ClusterSpec {
@@ -297,6 +323,10 @@ impl Default for ClusterSpec {
             limits,
             huge_pages,
             keyspaces,
+            profile,
+            redis_multi,
+            redis_counts,
+            io_threads,
             ..
         } = Default::default();
         let fresh = Fresh::PerTrial;
@@ -317,6 +347,10 @@ impl Default for ClusterSpec {
             limits,
             huge_pages,
             keyspaces,
+            profile,
+            redis_multi,
+            redis_counts,
+            io_threads,
         }
     }
 }
@@ -341,8 +375,23 @@ impl ClusterSpec {
             limits: self.limits.clone(),
             huge_pages: self.huge_pages,
             keyspaces: self.keyspaces.clone(),
+            profile: self.profile,
+            redis_multi: self.redis_multi,
+            redis_counts: self.redis_counts,
+            io_threads: self.io_threads,
             ..ClusterConfig::default()
         }
+    }
+
+    /// With the defaults of its fine adjustments. A description names those last, and trials that
+    /// differ only in them stay together in a round.
+    pub(crate) fn without_adjustments(&self) -> ClusterSpec {
+        let (mut it, usual) = (self.clone(), Timing::default());
+        (it.replication.read_repair, it.strategies.selection) = Default::default();
+        (it.timing.scrub_interval_s, it.timing.slow_ms) = (usual.scrub_interval_s, usual.slow_ms);
+        it.limits.background_kib_per_s = None;
+        (it.profile, it.redis_multi, it.redis_counts, it.io_threads) = Default::default();
+        it
     }
 }
 

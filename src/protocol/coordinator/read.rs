@@ -338,7 +338,7 @@ impl Read {
 
     fn repair_mode(&self, ctx: &StepContext) -> ReadRepair {
         match self.purpose {
-            Purpose::Reply | Purpose::Scan { .. } => ctx.settings.extras.replication.read_repair,
+            Purpose::Reply | Purpose::Scan { .. } => ctx.settings.replication.read_repair,
             _ => ReadRepair::Blocking,
         }
     }

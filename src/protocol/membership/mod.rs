@@ -61,7 +61,7 @@ mod watchers;
 
 use super::routing::{Owners, Set};
 use super::status::MemberChange;
-use super::{Boot, Counters, Effect, Event, Health, MemberStatus, Now, Settings, Setup, Timer};
+use super::{Boot, Counters, Effect, Event, Health, MemberStatus, Now, Settings, Timer};
 pub(super) use liveness::Beat;
 use liveness::{Contact, FAREWELL, Heard, Liveness};
 use quorate_api::{MemberState, Message};
@@ -219,7 +219,7 @@ pub(super) fn is_plausible(incarnation: u64, now: Now) -> bool {
 }
 
 impl Membership {
-    pub fn new(settings: &Setup, boot: Boot, now: Now) -> Self {
+    pub fn new(settings: &Settings, boot: Boot, now: Now) -> Self {
         let timing = &settings.timing;
         let heartbeat_interval_us = u64::from(timing.heartbeat_interval_ms) * 1_000;
         let mut membership = Membership {

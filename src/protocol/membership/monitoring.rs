@@ -10,7 +10,7 @@
 //! * A verdict never applies to a later incarnation than the one that the monitor knew.
 
 use super::{Member, Membership, MembershipContext};
-use crate::Setup;
+use crate::Settings;
 use quorate_api::extension::{Content, Detector, Extension};
 use quorate_strategies::NodeId;
 use quorate_strategies::detection::{Context, Monitor, Peer, Verdict, WAKE_GAP_US};
@@ -46,7 +46,7 @@ pub(super) struct Protocol {
 }
 
 impl Monitoring {
-    pub fn new(settings: &Setup, incarnation: u64) -> Option<Box<Monitoring>> {
+    pub fn new(settings: &Settings, incarnation: u64) -> Option<Box<Monitoring>> {
         let choice = &settings.detection;
         let monitor = choice.build().monitor()?;
         // Another crate may use the name of a built-in strategy.

@@ -1,6 +1,6 @@
 //! Holds the selection strategy, and tells it what becomes of reads if it observes them.
 
-use crate::Setup;
+use crate::Settings;
 use quorate_api::RequestId;
 use quorate_api::extension::Load;
 use quorate_strategies::NodeId;
@@ -32,8 +32,8 @@ pub(crate) struct Selecting {
 }
 
 impl Selecting {
-    pub fn new(settings: &Setup) -> Selecting {
-        let selector = settings.extras.strategies.selection.build();
+    pub fn new(settings: &Settings) -> Selecting {
+        let selector = settings.selection.build();
         Selecting {
             observes: selector.observes(),
             sends_feedback: selector.observes() && selector.needs_feedback(),

@@ -62,7 +62,7 @@ use crate::summary::RecordSummary;
 use crate::suspension::Timekeeper;
 use crate::view::View;
 use crate::witnesses::Witnesses;
-use crate::{Boot, Counters, Effect, Now, Routing, Setup};
+use crate::{Boot, Counters, Effect, Now, Routing, Settings};
 use quorate_strategies::handoff::HintKeeper;
 use std::sync::Arc;
 
@@ -90,7 +90,7 @@ pub struct Node {
     may_be_empty: bool,
 
     // What the parts share through a `StepContext`.
-    pub(crate) settings: Setup,
+    pub(crate) settings: Settings,
     boot: Boot,
     pub(crate) routing: Arc<Routing>,
     keyspaces: Keyspaces,

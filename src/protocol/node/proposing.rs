@@ -24,7 +24,7 @@ impl Node {
         let view = self.view();
         let (intent, is_overtaken) = (self.epochs.intent(&view), self.epochs.is_overtaken(&view));
         let yields = self.epochs.yields_to_recovery(&view);
-        let cluster = (&self.settings.base, &*self.routing);
+        let cluster = (&self.settings, &*self.routing);
         if (intent.clone())
             .is_some_and(|it| !is_overtaken && self.placer.holds(now.mono_us, cluster, it, out))
         {
@@ -32,7 +32,7 @@ impl Node {
         }
         let Some(request) = self.epochs.take_request() else { return };
         self.placer.release();
-        let refusal = intent.and_then(|it| self.placer.refusal(&self.settings.base, &it));
+        let refusal = intent.and_then(|it| self.placer.refusal(&self.settings, &it));
         let (coordinator, _, mut ctx) = self.split(now, out);
         let failure = if is_overtaken {
             Failure::OtherVersion { context: Default::default() }

@@ -254,7 +254,7 @@ impl Node {
     pub fn hello(&self) -> Hello {
         let address = self.settings.addresses.get(&self.settings.id).map(|it| it.grpc.clone());
         let mut hello = Hello::new(self.agreement().cloned());
-        let defaults = crate::settings::defaults(&self.settings);
+        let defaults = self.settings.replication.defaults();
         hello.node = address.map(|it| NodeInfo::new(it, defaults).into());
         hello
     }

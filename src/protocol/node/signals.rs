@@ -9,11 +9,11 @@ use quorate_storage::{Engine, Write};
 
 impl Node {
     pub(crate) fn start(start: Start, now: Now, out: &mut Output) -> Result<Node, BadSettings> {
-        let Start { setup, routing, boot, features, declared, mut disk, shell } = start;
-        let agreed = || Routing::agreed(&setup, disk.agreement.as_ref()).into();
-        setup.check()?;
+        let Start { settings, routing, boot, features, declared, mut disk, shell } = start;
+        let agreed = || Routing::agreed(&settings, disk.agreement.as_ref()).into();
+        settings.check()?;
         let routing = Some(routing.unwrap_or_else(agreed));
-        let mut node = Node::from_setup(setup, routing, boot, now, &mut out.effects)?;
+        let mut node = Node::with_routing(settings, routing, boot, now, &mut out.effects)?;
         shell.audited_as.into_iter().for_each(|name| node.assert_invariants(name));
         node.placer.is_enabled = shell.computes_placements;
         node.coordinator.recorder.is_on = shell.explains_requests;

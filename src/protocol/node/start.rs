@@ -5,7 +5,7 @@ use super::{
     Replica, Timekeeper,
 };
 use crate::blocks::Rules;
-use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, Setup, keeps_copies};
+use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, keeps_copies};
 use quorate_api::cluster::{Agreement, Features};
 use quorate_api::guarantees::Defaults;
 use quorate_api::keyspace::Keyspace;
@@ -21,7 +21,7 @@ impl Node {
         now: Now,
         out: &mut Vec<Effect>,
     ) -> Result<Node, BadSettings> {
-        Node::from_setup(settings.into(), None, boot, now, out)
+        Node::with_routing(settings, None, boot, now, out)
     }
 
     /// Like `new`, but with an existing placement. The simulator uses this for many nodes with the
@@ -33,12 +33,12 @@ impl Node {
         now: Now,
         out: &mut Vec<Effect>,
     ) -> Result<Node, BadSettings> {
-        Node::from_setup(settings.into(), Some(routing), boot, now, out)
+        Node::with_routing(settings, Some(routing), boot, now, out)
     }
 
-    /// Like `new` or `sharing`, with the settings that [`Settings`] cannot hold.
-    pub fn from_setup(
-        settings: Setup,
+    /// Like `new` or `sharing`.
+    pub fn with_routing(
+        settings: Settings,
         routing: Option<Arc<Routing>>,
         boot: Boot,
         now: Now,

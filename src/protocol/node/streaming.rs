@@ -122,7 +122,7 @@ impl Node {
         self.floor.raise(floor, out);
         self.intake.heard_floor(page.from, floor);
         let (cluster, counts) =
-            ((&self.settings.base, &*self.routing), (&mut self.counters, &mut self.jobs));
+            ((&self.settings, &*self.routing), (&mut self.counters, &mut self.jobs));
         let Some((id, records)) = self.intake.answered(cluster, counts, now, page) else { return };
         let (_, replica, mut ctx) = self.split(now, out);
         for (key, record) in records {

@@ -93,7 +93,7 @@ impl Node {
             && (missed_factor || missed_members || missed_state);
         state.apply(&mut self.settings);
         let (before, prepared) = ((&topology, next.as_ref()), self.placer.known());
-        let after = (&self.settings.base, agreement.as_ref());
+        let after = (&self.settings, agreement.as_ref());
         self.routing = Arc::new(self.routing.following(before, after, prepared));
         self.assess();
         self.summary.follow(&self.settings, &self.routing);

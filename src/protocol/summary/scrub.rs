@@ -8,7 +8,7 @@
 //! interval. So it needs no state, and restarts do not set it back. The hands of the nodes differ.
 
 use super::RecordSummary;
-use crate::Setup;
+use crate::Settings;
 use quorate_strategies::Token;
 use quorate_strategies::partitioning::TokenRange;
 use std::collections::BTreeSet;
@@ -57,8 +57,8 @@ impl RecordSummary {
     }
 
     /// Makes the ranges due whose starts the hand has passed.
-    pub fn advance_scrub(&mut self, settings: &Setup, wall_us: u64) {
-        let interval_us = u128::from(settings.extras.timing.scrub_interval_s) * 1_000_000;
+    pub fn advance_scrub(&mut self, settings: &Settings, wall_us: u64) {
+        let interval_us = u128::from(settings.timing.scrub_interval_s) * 1_000_000;
         let Some(turned) = (u128::from(wall_us) << 64).checked_div(interval_us) else { return };
         let hand = turned + u128::from(xxh3_64(&settings.id.0.to_le_bytes()));
         let Some(before) = self.scrub.hand.replace(hand).filter(|it| *it < hand) else { return };

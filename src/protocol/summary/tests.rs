@@ -5,7 +5,7 @@ mod journal;
 
 use super::*;
 use crate::jobs::Jobs;
-use crate::{Effect, Setup};
+use crate::{Effect, Settings};
 use quorate_strategies::Token;
 use std::collections::BTreeMap;
 use std::ops::Bound::Excluded;
@@ -13,13 +13,12 @@ use std::ops::Bound::Excluded;
 type Disk = BTreeMap<Bytes, u64>;
 
 /// One of two owners of everything, with pages of three records.
-fn setup() -> Setup {
+fn setup() -> Settings {
     let mut settings = crate::tests::settings(2, 2);
     settings.partitioning = serde_json::from_str(r#"{"vnodes": {"per_node": 1}}"#).unwrap();
     settings.repair = serde_json::from_str(r#"{"merkle": {"depth": 2}}"#).unwrap();
-    let mut setup = Setup::from(settings);
-    setup.extras.limits.background_kib_per_s = Some(37);
-    setup
+    settings.limits.background_kib_per_s = Some(37);
+    settings
 }
 
 fn summary() -> RecordSummary {
@@ -129,7 +128,7 @@ fn a_saved_summary_is_taken_only_whole_and_with_the_same_settings() {
         assert_eq!(summary().decode(&setup(), &[], &flipped), None);
         assert_eq!(summary().decode(&setup(), &[], &saved[..at]), None);
     }
-    let other = Settings { id: NodeId(2), ..setup().base };
+    let other = Settings { id: NodeId(2), ..setup() };
     assert_eq!(summary().decode(&other, &[], &saved), None);
     assert_eq!(summary().decode(&setup(), &["lock:".to_string()], &saved), None);
     taken.refine(1);

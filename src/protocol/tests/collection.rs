@@ -87,7 +87,7 @@ fn a_write_during_the_removal_of_its_tombstone_leaves_the_summary_right() {
 
 #[test]
 fn many_tombstones_are_removed_in_time_and_leave_room_for_clients() {
-    let mut settings = cluster().node(1).settings.base.clone();
+    let mut settings = cluster().node(1).settings.clone();
     settings.limits.in_flight = 16;
     let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
     for key in 0..1_500 {

@@ -136,6 +136,7 @@ pub(crate) fn settings(members: u64, n: usize) -> Settings {
         detection: Choice::<Detection>::new("heartbeat", detection).unwrap(),
         handoff: Choice::default(),
         repair: Choice::named("none").unwrap(),
+        selection: Choice::default(),
         seed: 7,
     }
 }

@@ -9,7 +9,7 @@ use crate::founding::Sighting;
 use crate::{ServeError, origin};
 use quorate_api::Header;
 use quorate_api::cluster::Hello;
-use quorate_config::NodeSetup;
+use quorate_config::NodeConfig;
 use quorate_protocol::founding::{Seeker, Start, Wait};
 use quorate_protocol::{Input, Settings};
 use std::io;
@@ -19,17 +19,16 @@ pub const SEEKING: &str = "this node has an empty folder, and has not found or f
 
 pub struct Search {
     seeker: Seeker,
-    config: NodeSetup,
+    config: NodeConfig,
     pub wait: Wait,
     /// For the node that will be built, such as the free space.
     pub held: Vec<Input>,
 }
 
 impl State {
-    pub fn begin_search(&mut self, config: &NodeSetup, fingerprint: u64, now_us: u64) {
+    pub fn begin_search(&mut self, config: &NodeConfig, fingerprint: u64, now_us: u64) {
         let (file, wait) = (Settings::from_config(config, 0), Wait::Listening);
-        let seeker =
-            Seeker::new(&file, fingerprint, config.cluster_id, config.extras.found, now_us);
+        let seeker = Seeker::new(&file, fingerprint, config.cluster_id, config.found, now_us);
         tracing::info!("this node {wait}; `--new-cluster` skips that");
         self.search =
             Some(Search { seeker, config: config.clone(), wait, held: Vec::new() }.into());
@@ -94,7 +93,7 @@ impl Driver {
         self.state.search = Some(search);
     }
 
-    fn enter(&mut self, config: &NodeSetup, start: Start) -> Result<(), ServeError> {
+    fn enter(&mut self, config: &NodeConfig, start: Start) -> Result<(), ServeError> {
         let identity = &self.identity;
         match start.cluster {
             Some((fingerprint, state)) => {

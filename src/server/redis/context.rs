@@ -52,7 +52,7 @@ impl Context<'_> {
 
     /// For a write that replies with a count. Only a linearizable key has an exact one.
     pub fn require_count(&self, key: &[u8]) -> Result<(), Error> {
-        let counts = self.session.handle.config.extras.cluster.redis_counts;
+        let counts = self.session.handle.config.cluster.redis_counts;
         let is_allowed =
             counts == Some(RedisCounts::Estimate) || self.kind(key) == Kind::Linearizable;
         if is_allowed { Ok(()) } else { Err(suggestion::no_exact_count(self)) }

@@ -138,7 +138,7 @@ impl Session {
 
     /// Whether commands are atomic and ordered only for each key.
     pub fn batches(&self) -> bool {
-        self.handle.config.extras.cluster.redis_multi == Some(RedisMulti::Batch)
+        self.handle.config.cluster.redis_multi == Some(RedisMulti::Batch)
     }
 
     pub fn window(&self) -> usize {

@@ -37,7 +37,7 @@ pub struct SlowLog {
 impl SlowLog {
     /// A job has its reply.
     pub fn note(&mut self, session: &Session, job: &Job, now: Now) {
-        let slow_us = u64::from(session.handle.config.extras.cluster.timing.slow_ms) * 1_000;
+        let slow_us = u64::from(session.handle.config.cluster.timing.slow_ms) * 1_000;
         let took_us = now.mono_us.saturating_sub(job.started_us);
         let Some((command, key)) =
             job.subject.as_ref().filter(|_| (1..=took_us).contains(&slow_us))

@@ -584,7 +584,7 @@ impl Checker {
         history.show(&answer.context, values.iter().copied());
         let values = if order == VersionOrder::Siblings { values } else { Vec::new() };
         // Without a blocking repair, a later read need not find what this one has returned.
-        let read_repair = world.files.extras.replication.read_repair;
+        let read_repair = world.config().cluster.replication.read_repair;
         history.lower_bounds.push(LowerBound {
             tag: sent.tag,
             token: answer.context.clone(),
@@ -636,7 +636,10 @@ impl Checker {
         }
         let is_forked = world.ids().any(|id| self.may_be_a_new_cluster(world, id));
         let excuse = self.cuts.now(key).or(first([
-            (Excuse::WeakRepair, world.files.extras.replication.read_repair == ReadRepair::None),
+            (
+                Excuse::WeakRepair,
+                world.config().cluster.replication.read_repair == ReadRepair::None,
+            ),
             (Excuse::Split, world.recoveries.has_split),
             (Excuse::SecondCluster, is_forked),
             (Excuse::NoFinalRead, !self.read_at_all.contains(key) || !self.is_healed()),

@@ -16,11 +16,8 @@ pub(super) const CONSENT: &str = "how often an operator consents to lost disks: 
 pub(super) const EMPTIES: &str = "folder or engine: what `restart … empty` loses";
 pub(super) const BLOCKS: &str = "off, or the largest block of streaming in bytes: 1 to 1048576";
 pub(super) const DAMAGED_BLOCKS: &str = "the percentage of blocks that get a flipped bit: 0 to 90";
-pub(super) const RATE: &str = "1 to 100000000";
-pub(super) const SCRUB: &str = "the interval of the periodic scrub: whole seconds, such as 5s";
-pub(super) const READ_REPAIR: &str = "blocking, background or none";
 /// The names that [`Setup::files`] reads, beside the numbered ones.
-pub(super) const NAMES: [&str; 12] = [
+pub(super) const NAMES: [&str; 8] = [
     "blocks",
     "damaged_blocks",
     "found",
@@ -29,10 +26,6 @@ pub(super) const NAMES: [&str; 12] = [
     "empties",
     "placing",
     "programs",
-    "background_kib_per_s",
-    "scrub",
-    "selection",
-    "read_repair",
 ];
 const EDIT: &str = "allowed: a node, a time, and one of `r=LEVEL`, `w=LEVEL`, `sync=interval`, \
                     `sync=never` or `keyspace PREFIX …`, as in \"n1 3s w=all\"";
@@ -93,27 +86,10 @@ impl Setup {
                     *if name == "placing" { &mut files.placing } else { &mut files.programs } =
                         Some(delay?);
                 }
-                ("background_kib_per_s", _) => {
-                    files.extras.limits.background_kib_per_s = Some(number(1..=100_000_000, RATE)?)
-                }
                 ("blocks", "off") => files.blocks.bytes = Some(0),
                 ("blocks", _) => files.blocks.bytes = Some(number(1..=1 << 20, BLOCKS)? as usize),
                 ("damaged_blocks", _) => {
                     files.blocks.damaged_percent = number(0..=90, DAMAGED_BLOCKS)? as u8
-                }
-                ("scrub", _) => {
-                    let seconds = parse_duration(value).filter(|us| us % 1_000_000 == 0);
-                    let seconds = seconds.and_then(|us| u32::try_from(us / 1_000_000).ok());
-                    files.extras.timing.scrub_interval_s =
-                        seconds.ok_or_else(|| bad(format!("allowed: {SCRUB}")))?;
-                }
-                ("selection", _) => {
-                    files.extras.strategies.selection = self.choice(name, value).map_err(bad)?;
-                }
-                ("read_repair", _) => {
-                    let mode = serde_json::from_value(value.as_str().into());
-                    files.extras.replication.read_repair =
-                        mode.map_err(|_| bad(format!("allowed: {READ_REPAIR}")))?;
                 }
                 _ if name.starts_with("edit.") => {
                     files.edits.push(edit(value, config).map_err(bad)?)

@@ -13,6 +13,10 @@ use quorate_strategies::{Choice, Family};
 use serde_json::{Map, Value};
 use std::fmt;
 
+const RATE: &str = "1 to 100000000";
+const SCRUB: &str = "the interval of the periodic scrub: whole seconds, such as 5s";
+const READ_REPAIR: &str = "blocking, background or none";
+
 /// The pairs `name=value`, in their order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Setup(pub Vec<(String, String)>);
@@ -51,7 +55,7 @@ pub const NAMES: &[(&str, &str)] = &[
     ("detection", "a strategy of `quorate list`"),
     ("repair", "a strategy of `quorate list`; without it `none`"),
     ("selection", "a strategy of `quorate list`"),
-    ("read_repair", files::READ_REPAIR),
+    ("read_repair", READ_REPAIR),
     ("heartbeat", DURATION),
     ("gossip", DURATION),
     ("heartbeat_peers", "2 to 1000"),
@@ -64,11 +68,11 @@ pub const NAMES: &[(&str, &str)] = &[
     ("remove_failed", "how long a node may be down before the others remove it: a duration"),
     ("uptime", "what the monotonic clocks show at the beginning: 1ms or more"),
     ("in_flight", "1 to 524288"),
-    ("stream_kib_per_s", files::RATE),
-    ("background_kib_per_s", files::RATE),
+    ("stream_kib_per_s", RATE),
+    ("background_kib_per_s", RATE),
     ("blocks", files::BLOCKS),
     ("damaged_blocks", files::DAMAGED_BLOCKS),
-    ("scrub", files::SCRUB),
+    ("scrub", SCRUB),
     ("placing", Delay::ALLOWED),
     ("programs", Delay::ALLOWED),
     ("clock_check", "on or off"),
@@ -179,13 +183,14 @@ impl Setup {
             "conflict" => all.conflict = self.choice(family, name)?,
             "handoff" => all.handoff = self.choice(family, name)?,
             "repair" => all.repair = self.choice(family, name)?,
+            "selection" => all.selection = self.choice(family, name)?,
             _ => all.detection = self.choice(family, name)?,
         }
         Ok(())
     }
 
     /// A strategy with its settings. These are the pairs that begin with the name of the family.
-    pub(super) fn choice<F: Family>(&self, family: &str, name: &str) -> Result<Choice<F>, String> {
+    fn choice<F: Family>(&self, family: &str, name: &str) -> Result<Choice<F>, String> {
         let mut settings = Map::new();
         for (pair, value) in &self.0 {
             if let Some(setting) = pair.strip_prefix(family).and_then(|it| it.strip_prefix('.')) {
@@ -233,6 +238,16 @@ fn set(config: &mut Config, name: &str, value: &str) -> Option<()> {
                 "all" => ReadFanout::All,
                 _ => return None,
             }
+        }
+        "read_repair" => {
+            cluster.replication.read_repair = serde_json::from_value(value.into()).ok()?
+        }
+        "scrub" => {
+            let us = parse_duration(value).filter(|us| us % 1_000_000 == 0)?;
+            timing.scrub_interval_s = u32::try_from(us / 1_000_000).ok()?;
+        }
+        "background_kib_per_s" => {
+            cluster.limits.background_kib_per_s = Some(whole(value, 1..=100_000_000)?)
         }
         "sync" => cluster.engine = durability(value)?,
         "heartbeat" => timing.heartbeat_interval_ms = millis(value)?,

@@ -64,9 +64,7 @@ fn with_slow_searches(key: &'static str) -> World {
     run(&mut world, 3_000 * MS);
     maintenance::write(&mut world, 0..1_000, None);
     call(&mut world, 1, put(key, "live"));
-    let mut extras = quorate_config::ClusterExtras::default();
-    extras.limits.background_kib_per_s = Some(8);
-    world.set_extras(extras);
+    world.edit_settings(|it| it.limits.background_kib_per_s = Some(8));
     (1..=3).for_each(|id| maintenance::restart(&mut world, id, Crash::Process, false));
     run(&mut world, 3_000 * MS);
     world

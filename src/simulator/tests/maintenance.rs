@@ -203,9 +203,7 @@ fn a_note_is_read_few_times_however_long_its_key_lives() {
     let mut world = cluster(3, 3, |it| it.cluster.timing.tombstone_grace_ms = 5_000);
     let ttl_ms = 100 * u64::from(world.config().cluster.timing.grace_ms());
     // With this budget, a pass is as dear as one through half a million notes with the default.
-    let mut extras = quorate_config::ClusterExtras::default();
-    extras.limits.background_kib_per_s = Some(4_096);
-    world.set_extras(extras);
+    world.edit_settings(|it| it.limits.background_kib_per_s = Some(4_096));
     (1..=3).for_each(|id| restart(&mut world, id, Crash::Process, false));
     run(&mut world, 3 * SECOND);
     for round in 0..10 {
@@ -224,9 +222,7 @@ fn a_note_is_read_few_times_however_long_its_key_lives() {
 fn the_budget_paces_a_rebuild_whose_progress_is_reported() {
     let mut world = cluster(3, 3, |_| {});
     write(&mut world, 0..KEYS, None);
-    let mut extras = quorate_config::ClusterExtras::default();
-    extras.limits.background_kib_per_s = Some(256);
-    world.set_extras(extras);
+    world.edit_settings(|it| it.limits.background_kib_per_s = Some(256));
     // The first of these starts writes nothing, so the second one cannot trust the journal.
     (0..2).for_each(|_| restart(&mut world, 3, Crash::Kill, false));
     run(&mut world, 5 * SECOND);
@@ -243,9 +239,7 @@ fn the_budget_paces_a_rebuild_whose_progress_is_reported() {
 fn the_periodic_scrub_reads_each_record_once_in_its_interval() {
     let mut world = cluster(3, 3, |_| {});
     write(&mut world, 0..KEYS, None);
-    let mut extras = quorate_config::ClusterExtras::default();
-    extras.timing.scrub_interval_s = 60;
-    world.set_extras(extras);
+    world.edit_settings(|it| it.timing.scrub_interval_s = 60);
     restart(&mut world, 3, Crash::Process, false);
     run(&mut world, 120 * SECOND);
     let rounds = cost(&world, 3, Job::Scrub).read.records as f64 / KEYS as f64;

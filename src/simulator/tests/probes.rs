@@ -152,11 +152,8 @@ fn replaced_timers_do_not_pile_up() {
 fn selecting(selection: Value, linearizable: bool) -> World {
     let mut config = Config::of(3, 1);
     config.cluster.replication.linearizable = Vec::from_iter(linearizable.then(|| "k".into()));
-    let mut world = World::stopped(config, Log::Off).unwrap();
-    let mut extras = quorate_config::ClusterExtras::default();
-    extras.strategies.selection = choice(selection);
-    world.set_extras(extras);
-    started(world)
+    config.cluster.strategies.selection = choice(selection);
+    started(World::stopped(config, Log::Off).unwrap())
 }
 
 #[test]

@@ -81,9 +81,7 @@ fn the_promise_of_a_dead_proposer_is_removed_after_a_scrub() {
     }
     world.crash(third, Crash::Kill).unwrap();
     world.heal();
-    let mut extras = quorate_config::ClusterExtras::default();
-    extras.timing.scrub_interval_s = 10;
-    world.set_extras(extras);
+    world.edit_settings(|it| it.timing.scrub_interval_s = 10);
     world.crash(second, Crash::Process).unwrap();
     [second, third].into_iter().for_each(|id| world.start(id, StartOptions::default()).unwrap());
     run(&mut world, 90_000 * MS);

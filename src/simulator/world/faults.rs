@@ -8,7 +8,7 @@ use crate::note::{Incident, Note, Rewiring};
 use quorate_faults::{Conditions, Delay, Link};
 use quorate_protocol::internal::{self, Age, Data, Disk, Marks, Output, Shell, Start, Uptime};
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
-use quorate_protocol::{Boot, Setup, Space};
+use quorate_protocol::{Boot, Space};
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use rand::Rng;
@@ -150,7 +150,7 @@ impl World {
             outdated_by: None,
         };
         let start = Start {
-            setup: Setup::new(machine.settings.clone(), self.extras.clone()),
+            settings: machine.settings.clone(),
             routing: Some(self.routing_for(machine)),
             boot,
             features: machine.features.clone(),

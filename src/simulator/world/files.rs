@@ -27,7 +27,6 @@ pub(crate) struct Files {
     /// How long another thread needs for a program. None: atomic operations stay as they are.
     pub programs: Option<quorate_faults::Delay>,
     pub blocks: super::blocks::Blocks,
-    pub extras: quorate_config::ClusterExtras,
 }
 
 /// It takes effect at the node's first start after its time.

@@ -39,7 +39,6 @@ use quorate_api::cluster::{Agreement, supported_features};
 use quorate_api::factor::Factor;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Message, Reply, Request};
-use quorate_config::ClusterExtras;
 use quorate_protocol::internal::Output;
 use quorate_protocol::topology::TopologyChange;
 use quorate_protocol::{
@@ -155,7 +154,6 @@ struct Client {
 /// A simulated cluster. The same configuration and the same calls always give the same outputs.
 pub struct World {
     config: Config,
-    extras: ClusterExtras,
     /// How often a round has waited for its programs.
     pub(crate) preparations: u64,
     pub(crate) files: Files,
@@ -234,7 +232,7 @@ impl World {
     ) -> Result<World, BadSettings> {
         let mut world = World::stopped(config, log)?;
         world.recorder = recorder;
-        (world.extras, world.files.placing) = (files.extras.clone(), files.placing);
+        world.files.placing = files.placing;
         (world.files.programs, world.files.blocks) = (files.programs, files.blocks);
         let members = world.config.members.into();
         for node in world.ids().take(members).collect::<Vec<_>>() {
@@ -304,7 +302,6 @@ impl World {
             loads: 0,
             damaged_blocks: 0,
             config,
-            extras: ClusterExtras::default(),
             preparations: 0,
         })
     }
@@ -327,9 +324,10 @@ impl World {
         self.machines[index(id)].settings.detection = detection;
     }
 
-    /// Sets what [`Config`] cannot hold, for the nodes that start from now on.
-    pub fn set_extras(&mut self, extras: ClusterExtras) {
-        self.extras = extras;
+    /// Changes the settings with which each node starts next.
+    #[cfg(test)]
+    pub(crate) fn edit_settings(&mut self, edit: impl Fn(&mut quorate_protocol::Settings)) {
+        self.machines.iter_mut().for_each(|it| edit(&mut it.settings));
     }
 
     pub fn stats(&self) -> &SimStats {

@@ -82,9 +82,7 @@ impl World {
 
     pub(super) fn deliver(&mut self, packet: Packet) {
         let (from, to) = (packet.header.from, packet.header.to);
-        let read_repair = self.files.extras.replication.read_repair;
         let defaults = self.files.levels_differ().then(|| self.replication_of(from).defaults());
-        let defaults = defaults.map(|it| it.with_read_repair(read_repair));
         let Some(process) = &mut self.machines[index(to)].process else {
             self.note(Note::Missed(&packet));
             return;

@@ -58,8 +58,6 @@ pub struct Cluster {
     dir: PathBuf,
     /// The settings of the first node, from which those of a joining one are derived.
     first: Option<NodeConfig>,
-    /// What every node file has besides.
-    extras: quorate_config::NodeExtras,
     fault_flag: Option<OsString>,
     security: Option<security::Security>,
     /// None if the nodes open no Redis port.

@@ -6,10 +6,9 @@ use super::security::Security;
 use crate::backend::hosts::agent::processes::Launch;
 use crate::backend::hosts::{Fleet, Host};
 use crate::common::error::Error;
-use crate::settings::extras::ExperimentExtras;
 use crate::settings::spec::ClusterSpec;
 use crate::settings::target::{Member, Target};
-use quorate_config::{Listen, MemberConfig, NodeConfig, NodeSetup};
+use quorate_config::{Found, Listen, MemberConfig, NodeConfig, RedisCounts, RedisMulti};
 use quorate_strategies::NodeId;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -49,19 +48,8 @@ impl Cluster {
         Ok(cluster)
     }
 
-    pub(crate) fn with_extras(mut self, extras: &ExperimentExtras) -> Cluster {
-        self.extras.cluster = extras.cluster.clone();
-        self
-    }
-
-    /// The load sends independent requests over shared connections, and uses no count. An
-    /// experiment may still set either, to measure what it costs.
     pub(crate) fn with_redis_ports(mut self, are_open: bool) -> Cluster {
         self.redis_ports = are_open.then(Default::default);
-        if are_open {
-            self.extras.cluster.redis_multi.get_or_insert(quorate_config::RedisMulti::Batch);
-            self.extras.cluster.redis_counts.get_or_insert(quorate_config::RedisCounts::Estimate);
-        }
         self
     }
 
@@ -104,6 +92,7 @@ impl Cluster {
                 cluster: spec.config(),
                 seed: Some(seed ^ member.id.0),
                 threads: spec.threads,
+                found: Found::Auto,
             };
             self.add_node(member, &config)?;
             self.first.get_or_insert(config);
@@ -153,8 +142,14 @@ impl Cluster {
     pub(super) fn add_node(&mut self, member: Member, config: &NodeConfig) -> Result<(), Error> {
         let host = self.fleet.host_of(member.id);
         let file = host.folder(&self.dir).join(format!("{}.yaml", member.id));
-        let mut config = NodeSetup::new(config.clone(), self.extras.clone());
-        config.set_listen_redis(self.redis_port(member.id).map(Into::into));
+        let mut config = config.clone();
+        config.listen.redis = self.redis_port(member.id).map(Into::into);
+        if self.redis_ports.is_some() {
+            // The load sends independent requests over shared connections, and uses no count. An
+            // experiment may still set either, to measure what it costs.
+            config.cluster.redis_multi.get_or_insert(RedisMulti::Batch);
+            config.cluster.redis_counts.get_or_insert(RedisCounts::Estimate);
+        }
         match &self.security {
             Some(security) => security.equip(member, &mut config.cluster)?,
             // If they are exposed, only `tls: false` gets here.

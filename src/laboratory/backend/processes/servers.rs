@@ -62,7 +62,7 @@ impl Processes<'_> {
 
     fn servers(&self, planned: &Planned, dir: &Path) -> Result<Cluster, Error> {
         let (target, name) = (planned.target.build(), planned.target.name());
-        let empty = Cluster::on(self.context.fleet, dir)?.with_extras(&planned.extras);
+        let empty = Cluster::on(self.context.fleet, dir)?;
         if target.is_external() {
             self.context.progress.step(&format!("connecting to {name}"));
             let members = target.members().map_err(Error::Client)?;

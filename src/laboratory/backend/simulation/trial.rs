@@ -127,7 +127,6 @@ impl Bench<'_> {
         };
         let refused = |bad: &dyn std::fmt::Display| Error::Simulation(bad.to_string());
         let mut world = World::stopped(config, Log::Off).map_err(|bad| refused(&bad))?;
-        world.set_extras(planned.extras.cluster.clone());
         world.set_sync_phase_us(planned.sync_phase_us());
         if planned.cuts_power() {
             world.make_disks_volatile();

@@ -9,7 +9,7 @@ use quorate_schema::OutOfRange;
 
 /// The fields that are not at their defaults: each with its value, and those that Cassandra has.
 fn changed(cell: &Planned) -> impl Iterator<Item = (&'static str, String, [&'static str; 2])> {
-    let read_repair = cell.extras.cluster.replication.read_repair;
+    let read_repair = cell.cluster.replication.read_repair;
     let mode = serde_json::json!(read_repair).as_str().unwrap_or_default().to_string();
     let handoff = &cell.cluster.strategies.handoff;
     let all = [

@@ -121,7 +121,7 @@ impl Cassandra {
 
     /// With all that its client needs to know of a trial. None for another store.
     pub fn for_trial(planned: &Planned) -> Option<Cassandra> {
-        let read_repair = planned.extras.cluster.replication.read_repair;
+        let read_repair = planned.cluster.replication.read_repair;
         Some(Cassandra { read_repair, ..Cassandra::of(&planned.target)? })
     }
 

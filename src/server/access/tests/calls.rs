@@ -197,7 +197,7 @@ impl Node {
     /// The replies to inline commands on a new connection.
     pub async fn redis_replies(&self, who: &Who, lines: &str) -> Result<String, Outcome> {
         let (address, mut replies) =
-            (self.config.listen_redis().unwrap().to_string(), String::new());
+            (self.config.listen.redis.as_ref().unwrap().to_string(), String::new());
         let mut stream = connector(who).connect(address, None, LIMIT).await?;
         stream.send(format!("{lines}\nQUIT\n").as_bytes()).await?;
         stream.read_to_string(&mut replies).await?;

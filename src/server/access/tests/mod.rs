@@ -5,7 +5,7 @@ mod calls;
 mod table;
 
 use super::*;
-use crate::{UnderTest, run_with};
+use crate::UnderTest;
 use calls::Outcome;
 use quorate_config::NodeConfig;
 use quorate_platform::ReservedPort;
@@ -68,7 +68,8 @@ impl Node {
         let (security, stop) = (Security::load(&config).unwrap(), CancellationToken::new());
         let test = UnderTest { first_start: true, allow_faults: true, ..UnderTest::default() };
         let run = (config.clone(), Arc::clone(&security), Box::pin(stop.clone().cancelled_owned()));
-        let thread = Some(std::thread::spawn(move || run_with(run.0, test, run.1, run.2).unwrap()));
+        let thread =
+            Some(std::thread::spawn(move || crate::run(run.0, test.into(), run.1, run.2).unwrap()));
         let node = Node {
             config,
             authority,

@@ -53,7 +53,7 @@ fn server(cx: &Context) -> Vec<String> {
         format!("quorate_node:{}", config.id),
         "redis_mode:standalone".to_string(),
         format!("process_id:{}", std::process::id()),
-        format!("tcp_port:{}", config.listen_redis().map_or(0, |it| it.port())),
+        format!("tcp_port:{}", config.listen.redis.as_ref().map_or(0, |it| it.port())),
         format!("uptime_in_seconds:{uptime_s}"),
         format!("uptime_in_days:{}", uptime_s / 86_400),
     ]

@@ -386,7 +386,7 @@ impl Checker {
 /// The longest that a low `background_kib_per_s` has held up the streaming of a node. A source also
 /// pays for the stale questions that a held link delivers.
 fn budget_us(world: &World) -> u64 {
-    let Some(kib_per_s) = world.files.extras.limits.background_kib_per_s else { return 0 };
+    let Some(kib_per_s) = world.config().cluster.limits.background_kib_per_s else { return 0 };
     let paid = |node: &Node| {
         let costs = node.job_costs().into_iter();
         let streamed = costs.filter(|it| matches!(it.0, Job::StreamIn | Job::StreamOut));

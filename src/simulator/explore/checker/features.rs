@@ -111,8 +111,8 @@ impl Checker {
                     && world.ids().filter_map(|id| world.node(id)).any(is_named),
             ),
             (Racks, world.ids().filter_map(|id| world.node(id)).any(has_racks)),
-            (Scrub, world.files.extras.timing != Default::default()),
-            (Budget, world.files.extras.limits.background_kib_per_s.is_some()),
+            (Scrub, cluster.timing.scrub_interval_s != Timing::default().scrub_interval_s),
+            (Budget, cluster.limits.background_kib_per_s.is_some()),
             (Blocks, world.loads > 0),
             (DamagedBlock, world.damaged_blocks > 0),
             (Placing, world.files.placing.is_some() && world.moved_us > 0),
@@ -122,9 +122,9 @@ impl Checker {
             (Tables, ["maglev", "copysets", "bounded_load"].contains(&partitioning.name())),
             (PlacementState, has_state),
             (Rebalance, has_state && partitioning.build().rebalances()),
-            (Selection, world.files.extras.strategies != Default::default()),
+            (Selection, cluster.strategies.selection != Default::default()),
             (Monitor, world.stats().detector_messages > 0),
-            (WeakRepair, !world.files.extras.replication.read_repair.blocks()),
+            (WeakRepair, !cluster.replication.read_repair.blocks()),
             (Import, self.keys.len() >= IMPORTED_KEYS),
         ]);
     }

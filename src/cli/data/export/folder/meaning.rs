@@ -32,7 +32,7 @@ impl Meaning {
         engine: &Path,
         contents: &Contents,
     ) -> anyhow::Result<Meaning> {
-        let file = config.map(|it| Sources::from_file(it).load_setup()).transpose()?;
+        let file = config.map(|it| Sources::from_file(it).load()).transpose()?;
         let declared = file
             .as_ref()
             .map(|it| Settings::from_config(it, 0).shared().with_keyspaces(&it.cluster.keyspaces));
