@@ -21,18 +21,29 @@ mod facade;
 pub mod internal;
 
 pub use bytes::Bytes;
-pub use facade::{checker, engine, experiment, level, message, node, report, server, sim};
+pub use facade::{experiment, sim};
+pub use quorate_api as message;
 pub use quorate_api::{atomic, factor, keyspace, token, ttl};
+pub use quorate_checks as checker;
 pub use quorate_client as client;
 pub use quorate_config as config;
+pub use quorate_engine as engine;
 pub use quorate_laws as laws;
+pub use quorate_protocol as node;
+pub use quorate_report as report;
 pub use quorate_schema as schema;
 pub use quorate_security as security;
+pub use quorate_server as server;
 pub use quorate_simulator::compaction_model as amplification;
 pub use quorate_strategies as strategies;
 pub use quorate_strategies::Registry;
 pub use quorate_wire as wire;
 pub use quorate_workloads as workloads;
+
+/// Consistency levels.
+pub mod level {
+    pub use quorate_api::{Level, UnknownLevel};
+}
 
 /// The allocator of the `quorate` binary.
 #[cfg(not(feature = "jemalloc"))]

@@ -77,6 +77,3 @@ pub use stream::{Kind, Operation, OperationStream};
 pub use trace::{Trace, decompressed};
 pub use values::{LOADER, Stamp, Verdict, check};
 pub use ycsb::{ClientSettings, Properties};
-
-#[deprecated(note = "use `quorate::schema::OutOfRange`")]
-pub type Invalid = quorate_schema::OutOfRange;

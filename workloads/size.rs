@@ -10,7 +10,6 @@ use std::fmt;
 /// A constant, or a distribution of whole numbers.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Size {
     /// `[min, max]`, both included.
     Uniform([u32; 2]),
@@ -24,7 +23,6 @@ pub enum Size {
 /// The generalised Pareto distribution, rounded up.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Pareto {
     /// Sigma.
     #[schemars(extend("exclusiveMinimum" = 0))]

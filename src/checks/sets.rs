@@ -24,7 +24,6 @@ pub struct SetOperation {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SetAction {
     Add(Value),
     Remove(Value),
@@ -35,7 +34,6 @@ pub enum SetAction {
 /// The results. An example is about one element: it shows an add as a write, a remove as a delete,
 /// and a read without the element as a read of nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SetFindings {
     /// Reads, which must reflect the adds and removes that were acknowledged before them.
     pub fresh_reads: Finding,

@@ -66,7 +66,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let choices = args.choices()?;
     if args.transcript || args.one_line {
         let result = match args.transcript {
-            true => json!(quorate_laws::internal::transcript(&choices[0]).map_err(|it| it.what)),
+            true => json!(quorate_laws::transcript(&choices[0]).map_err(|it| it.what)),
             false => json!(check_laws_here(&choices[0])),
         };
         print(format!("\n{result}\n"))?;

@@ -53,20 +53,16 @@
 //!   a full disk. After a failed fsync it cannot know which data is on the disk.
 
 mod btree;
-#[doc(hidden)]
 pub mod bulk;
 mod codec;
 mod counter;
 #[cfg(test)]
 mod crash;
-mod deprecated;
 pub mod disk;
 pub mod entry;
 mod failure;
 mod group;
 mod hash;
-#[doc(hidden)]
-pub mod internal;
 mod keys;
 #[cfg(test)]
 mod laws;
@@ -82,13 +78,13 @@ pub mod wal;
 
 pub use btree::BTree;
 pub use hash::HashLog;
-#[doc(hidden)]
-pub use lsm::read_manifest;
-pub use lsm::{Background, Lsm, inspect};
+pub use lsm::{Background, Lsm, UNFINISHED_SALVAGE, inspect, read_manifest};
 pub use memory::Memory;
+pub use quorate_config::{
+    BtreeConfig, Compression, CompressionByLevel, EngineConfig, HashConfig, LsmConfig, SyncPolicy,
+};
 pub use quorate_storage::{Engine, EngineError, Peek, Show, Stats, Write};
 
-use quorate_config::EngineConfig;
 use quorate_strategies::compaction::Picker;
 use std::path::Path;
 use std::sync::Arc;

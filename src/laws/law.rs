@@ -56,7 +56,7 @@ macro_rules! with_family {
     };
 }
 
-/// The name and the kind of each law that [`check`] runs with another process.
+/// The name and the kind of each law that [`check_any`] runs with another process.
 pub fn names(choice: &AnyChoice) -> Vec<(&'static str, Kind)> {
     let mut all = with_family!(choice, |_own, laws, _transcript| {
         Vec::from_iter(laws.iter().map(|it| (it.name, it.kind)))
@@ -71,7 +71,8 @@ pub fn transcript(choice: &AnyChoice) -> Result<Vec<String>, Failure> {
     with_family!(choice, |own, _laws, transcript| Session::default().run(own, transcript))
 }
 
-pub fn check(choice: &AnyChoice, elsewhere: Option<Elsewhere>) -> Report {
+/// Runs all laws of a strategy of any family. With `elsewhere`, it also compares two processes.
+pub fn check_any(choice: &AnyChoice, elsewhere: Option<Elsewhere>) -> Report {
     let mut session = Session::default();
     with_family!(choice, |own, laws, transcript| {
         for law in laws {

@@ -38,7 +38,8 @@ mod sets;
 #[cfg(test)]
 mod tests;
 
-pub use report::Report;
+pub use law::{Elsewhere, check_any, names, transcript};
+pub use report::{Checked, Failure, Kind, Outcome, Report};
 
 use quorate_strategies::internal::AnyChoice;
 use quorate_strategies::{
@@ -46,17 +47,10 @@ use quorate_strategies::{
     Selection,
 };
 
-/// What the other crates of this workspace use. It is not part of the public API.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::law::{Elsewhere, check, names, transcript};
-    pub use crate::report::{Checked, Failure, Kind, Outcome, laws_of};
-}
-
 /// Runs all laws of a strategy with its settings. Engines and targets have none.
 pub fn check<F: Family>(choice: &Choice<F>) -> Report {
     match AnyChoice::of(choice) {
-        Some(choice) => law::check(&choice, None),
+        Some(choice) => check_any(&choice, None),
         None => Report::new(F::NAME, choice.name().to_string(), Vec::new()),
     }
 }

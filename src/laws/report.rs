@@ -88,13 +88,14 @@ impl Checked {
     }
 }
 
-pub fn laws_of(report: &Report) -> &[Checked] {
-    &report.laws
-}
-
 impl Report {
     pub(crate) fn new(family: &str, strategy: String, laws: Vec<Checked>) -> Report {
         Report { family: family.to_string(), strategy, laws }
+    }
+
+    /// Each law with its outcome.
+    pub fn laws(&self) -> &[Checked] {
+        &self.laws
     }
 
     /// Whether all laws of safety hold, and no call has panicked, hung or broken its contract.

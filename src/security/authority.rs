@@ -1,7 +1,6 @@
 //! A cluster's own certificate authority, with ECDSA P-256 keys.
 
 use crate::credentials::invalid;
-use crate::token::hex;
 use crate::{ANY_NODE, Credentials, Secret, SecurityError, Subject, UserName, read_text};
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
@@ -106,7 +105,7 @@ fn check_host(host: &str) -> Result<(), SecurityError> {
 
 /// The name derives from the key, so two authorities in one bundle never share it.
 fn own_parameters(key: &KeyPair) -> CertificateParams {
-    let name = format!("quorate CA {}", hex(&Sha256::digest(key.public_key_raw())[..8]));
+    let name = format!("quorate CA {}", hex::encode(&Sha256::digest(key.public_key_raw())[..8]));
     let mut parameters = CertificateParams::default();
     describe(&mut parameters, name, Authority::DAYS);
     parameters.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));

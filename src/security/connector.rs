@@ -70,19 +70,17 @@ impl Connector {
         Connector { tracing, ..self }
     }
 
-    #[doc(hidden)]
+    /// Whether a client sends every request to the address that it was given.
     pub fn is_single_address(&self) -> bool {
         self.single_address
     }
 
     /// Connects to load balancers or mapped ports instead of the addresses that it is given.
-    #[doc(hidden)]
     pub fn through(self, gateways: &[SocketAddr]) -> Connector {
         Connector { gateways: gateways.into(), ..self }
     }
 
     /// Whether a connection may reach any node.
-    #[doc(hidden)]
     pub fn is_indirect(&self) -> bool {
         !self.gateways.is_empty()
     }

@@ -1,6 +1,6 @@
 //! Certificates, keys and tokens as text, and their conversion for rustls.
 
-use crate::{Secret, SecurityError, Subject, read_text};
+use crate::{Secret, SecurityError, Subject, read_cas, read_text};
 use rustls::client::verify_server_name;
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::pem::PemObject;
@@ -63,7 +63,7 @@ impl Credentials {
     /// # Errors
     /// If the file cannot be read or has no certificate.
     pub fn load(ca: &Path) -> Result<Credentials, SecurityError> {
-        let credentials = Credentials::new(crate::internal::read_cas(ca)?);
+        let credentials = Credentials::new(read_cas(ca)?);
         credentials.roots().map_err(|it| SecurityError::at(ca.display(), it))?;
         Ok(credentials)
     }

@@ -24,13 +24,12 @@ mod connector;
 mod credentials;
 mod expiry;
 mod fingerprint;
-#[doc(hidden)]
-pub mod internal;
 mod stream;
 mod subject;
 #[cfg(test)]
 mod tests;
 mod token;
+mod trust;
 mod user_entry;
 mod users;
 
@@ -44,6 +43,7 @@ pub use quorate_api::cluster::Secret;
 pub use stream::Stream;
 pub use subject::{ANY_NODE, Subject, UserName};
 pub use token::{TokenHash, new_token};
+pub use trust::read_cas;
 pub use users::{Grant, Role, User, Users};
 
 use quorate_schema::text::read_file;

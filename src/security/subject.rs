@@ -19,7 +19,6 @@ pub struct UserName(String);
 
 /// The owner of a certificate.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Subject {
     Node(NodeId),
     User(UserName),

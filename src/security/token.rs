@@ -13,11 +13,7 @@ pub fn new_token() -> Result<Secret, SecurityError> {
     let mut bytes = [0; 32];
     let filled = provider().secure_random.fill(&mut bytes);
     filled.map_err(|it| SecurityError::at("cannot create a token", rustls::Error::from(it)))?;
-    Ok(Secret::new(format!("quorate_{}", hex(&bytes))))
-}
-
-pub(crate) fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    Ok(Secret::new(format!("quorate_{}", hex::encode(bytes))))
 }
 
 /// The SHA-256 of a token, written as `sha256:` and 64 hexadecimal digits.
@@ -35,15 +31,13 @@ impl TokenHash {
     }
 
     fn parse(text: &str) -> Option<TokenHash> {
-        let digits = text.strip_prefix("sha256:")?.chars().map(|it| it.to_digit(16));
-        let digits: [u32; 64] = digits.collect::<Option<Vec<_>>>()?.try_into().ok()?;
-        Some(TokenHash(std::array::from_fn(|at| (16 * digits[2 * at] + digits[2 * at + 1]) as u8)))
+        hex::FromHex::from_hex(text.strip_prefix("sha256:")?).ok().map(TokenHash)
     }
 }
 
 impl From<TokenHash> for String {
     fn from(hash: TokenHash) -> String {
-        format!("sha256:{}", hex(&hash.0))
+        format!("sha256:{}", hex::encode(hash.0))
     }
 }
 

@@ -13,7 +13,6 @@ use std::path::Path;
 /// Each role includes those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Role {
     Read,
     Write,
@@ -23,7 +22,6 @@ pub enum Role {
 /// A role for all keys that start with a prefix.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Grant {
     pub role: Role,
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -32,7 +30,6 @@ pub struct Grant {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(from = "UserEntry", into = "UserEntry")]
-#[non_exhaustive]
 pub struct User {
     pub grants: Vec<Grant>,
     pub tokens: Vec<TokenHash>,
@@ -43,7 +40,6 @@ pub struct User {
 /// The contents of a users file.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Users {
     pub users: BTreeMap<UserName, User>,
     /// For these names, only the listed certificates count. An entry outlasts its user. It has no

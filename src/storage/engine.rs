@@ -1,7 +1,7 @@
 //! The trait that all storage engines implement.
 
 use crate::error::EngineError;
-use crate::internal::{Entry, commit_in_parts};
+use crate::ingest::{Entry, commit_in_parts};
 use crate::write::Write;
 use bytes::Bytes;
 use quorate_config::SyncPolicy;
@@ -125,13 +125,11 @@ pub trait Engine: Send + Sync {
 
     /// Writes entries with ascending keys, which nobody else writes meanwhile. They become durable
     /// after all earlier commits. After an error or a crash, any of them may be there.
-    #[doc(hidden)]
     fn ingest(&self, entries: &[Entry<'_>]) -> Result<(), EngineError> {
         commit_in_parts(self, entries.iter().copied())
     }
 
     /// Whether an ingestion would be quick, and would not delay commits. Never blocks.
-    #[doc(hidden)]
     fn is_ready_to_ingest(&self) -> bool {
         true
     }

@@ -17,10 +17,10 @@
 pub mod bounds;
 mod engine;
 mod error;
-#[doc(hidden)]
-pub mod internal;
+mod ingest;
 mod write;
 
 pub use engine::{Engine, Peek, Show, Stats, show};
 pub use error::EngineError;
+pub use ingest::{Entry, commit_in_parts};
 pub use write::Write;

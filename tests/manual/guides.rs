@@ -1,7 +1,7 @@
 //! The guide of each family of strategies agrees with its trait, its laws and its example.
 
 use super::code_blocks;
-use quorate::laws::internal::{Kind, names};
+use quorate::laws::{Kind, names};
 use quorate::strategies::internal::{AnyChoice, FAMILIES};
 use std::fs::read_to_string;
 

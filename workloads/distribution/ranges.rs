@@ -13,7 +13,6 @@ const WEIGHED_RANKS: u64 = 1 << 16;
 /// Splits the records into equal ranges of unequal popularity.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct HotRanges {
     /// Number of ranges (`keyrange_num`).
     #[schemars(range(min = 1, max = 1_000))]

@@ -78,7 +78,6 @@ pub struct Trace {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Format {
     /// Twitter's cache traces: seven columns and no header.
     Twitter,
@@ -90,7 +89,6 @@ pub enum Format {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum TimeUnit {
     S,
     Ms,

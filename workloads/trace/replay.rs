@@ -9,7 +9,6 @@ const CHANGED: &str = "the trace has changed since the experiment began";
 
 /// One request of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TraceRequest {
     pub kind: Kind,
     /// The number of its key, for [`Workload::key_names`](crate::Workload::key_names).

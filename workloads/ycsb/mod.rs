@@ -20,7 +20,6 @@ use std::path::Path;
 /// How YCSB's client would run a workload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct ClientSettings {
     /// Requests in flight, if the experiment sets no load (`threadcount`). Default: 1.
     #[schemars(range(min = 1, max = 16_384))]

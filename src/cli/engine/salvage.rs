@@ -15,8 +15,8 @@ use super::{Place, above, engine_folder, lost_end, node_of, open};
 use anyhow::Context;
 use bytes::Bytes;
 use quorate_config::LsmConfig;
+use quorate_engine::UNFINISHED_SALVAGE;
 use quorate_engine::inspect::Survey;
-use quorate_engine::internal::{UNFINISHED_SALVAGE, repair_current};
 use quorate_engine::{Engine, EngineError, Lsm, Write};
 use quorate_server::internal::{
     WITHOUT_SALVAGE, doubt_purge_mark, repair_identity, settle_purge_mark,
@@ -51,7 +51,7 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         }
         repaired => report.rewritten.extend(repaired?.then(|| "identity.json".to_string())),
     }
-    report.rewritten.extend(repair_current(&inspection)?.then(|| "CURRENT".to_string()));
+    report.rewritten.extend(inspection.repair_current()?.then(|| "CURRENT".to_string()));
     let survey = inspection.stats();
     if survey.log.is_none() && !survey.damage.is_empty() {
         return Ok(give_up(&survey, "it needs a sound manifest, and a log of this engine"));

@@ -16,7 +16,7 @@ use super::tree::Tree;
 use crate::entry::{Item, Kind};
 use crate::table::Origin;
 use quorate_storage::EngineError;
-use quorate_storage::internal::Entry;
+use quorate_storage::Entry;
 
 /// Less than this part of a memtable is not worth a table.
 const LEAST_PART: u64 = 64;

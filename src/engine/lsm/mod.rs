@@ -82,8 +82,8 @@ use parking_lot::Mutex;
 use quorate_config::{LsmConfig, SyncPolicy};
 use quorate_storage::EngineError;
 use quorate_storage::Write;
-use quorate_storage::internal::{Entry, commit_in_parts};
 use quorate_storage::{Engine, Peek, Show, Stats};
+use quorate_storage::{Entry, commit_in_parts};
 use quorate_strategies::compaction::Picker;
 use std::any::Any;
 use std::ops::Bound;
@@ -94,7 +94,6 @@ use std::thread::JoinHandle;
 use tree::Tree;
 
 pub use files::{CURRENT, UNFINISHED_SALVAGE};
-#[doc(hidden)]
 pub use manifest::read_framed as read_manifest;
 
 /// So many segments that restarts have left almost empty are kept.

@@ -77,15 +77,12 @@ mod tests;
 mod verify;
 mod wreck;
 
-#[doc(hidden)]
 pub use block::{Block, BlockBuilder, BlockCursor};
 pub use builder::{Format, TableBuilder};
 pub use cache::BlockCache;
 pub use cursor::TableCursor;
 pub use expiry::Expiry;
-#[doc(hidden)]
 pub use filter::Filter;
-#[doc(hidden)]
 pub use index::Index;
 pub use merge::MergeCursor;
 pub use properties::{Origin, Properties};

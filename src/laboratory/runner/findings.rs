@@ -4,8 +4,8 @@ use super::laws;
 use crate::backend::Context;
 use crate::common::error::Error;
 use crate::plan::Planned;
+use quorate_laws::Checked;
 use quorate_laws::Report;
-use quorate_laws::internal::{Checked, laws_of};
 use quorate_report::internal::StrategyFinding;
 use quorate_strategies::internal::{AnyChoice, Breach};
 use rayon::prelude::*;
@@ -23,7 +23,7 @@ fn is_about(finding: &StrategyFinding, choice: &AnyChoice) -> bool {
 
 /// What a strategy's laws have shown, if any has failed, and whether it is broken.
 fn conclusion(report: &Report) -> Option<(String, bool)> {
-    let failed = || laws_of(report).iter().filter(|it| it.failure().is_some());
+    let failed = || report.laws().iter().filter(|it| it.failure().is_some());
     let told = |it: &Checked| Some(format!("`{}` ({})", it.name, it.failure()?.what));
     if let Some(law) = failed().find(|it| it.is_fatal()) {
         return Some((format!("breaks the law {}", told(law)?), true));

@@ -55,5 +55,5 @@ pub fn check_here(choice: &AnyChoice) -> Report {
         Ok(Err(clause)) => Err(format!("it {clause}")),
         Err(error) => Err(error.to_string()),
     };
-    quorate_laws::internal::check(choice, HAS_COMMAND_LINE.load(Relaxed).then_some(&elsewhere))
+    quorate_laws::check_any(choice, HAS_COMMAND_LINE.load(Relaxed).then_some(&elsewhere))
 }

@@ -66,7 +66,7 @@ pub(crate) fn check(dir: &Path) -> Result<(), ReportError> {
 }
 
 pub(crate) fn sum(bytes: &[u8]) -> String {
-    hexadecimal(&Sha256::digest(bytes))
+    hex::encode(Sha256::digest(bytes))
 }
 
 /// A log may be larger than the memory.
@@ -77,13 +77,9 @@ fn sum_of_file(path: &Path) -> Result<String, ReportError> {
             hasher.update(input.buffer());
             input.consume(input.buffer().len());
         }
-        Ok(hexadecimal(&hasher.finalize()))
+        Ok(hex::encode(hasher.finalize()))
     };
     hash().map_err(ReportError::io("read", path))
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Every file of the record, by its path from `dir`.

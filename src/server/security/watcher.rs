@@ -4,7 +4,7 @@
 //! Certificates and users are reloaded apart, so that a bad certificate delays no revocation.
 
 use super::{Part, Security, tls_files};
-use quorate_security::internal::read_cas;
+use quorate_security::read_cas;
 use quorate_security::{SecurityError, Timestamp};
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -4,8 +4,9 @@
 use crate::cli::engine::escape::shown;
 use crate::cli::print_result;
 use bytes::Bytes;
+use quorate_engine::UNFINISHED_SALVAGE;
+use quorate_engine::inspect::note_salvage;
 use quorate_engine::inspect::{LogFacts, SalvagedTable};
-use quorate_engine::internal::{UNFINISHED_SALVAGE, note_salvage};
 use quorate_server::PURGED;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

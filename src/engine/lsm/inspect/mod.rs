@@ -27,7 +27,7 @@ mod salvage;
 mod survey;
 
 pub use entries::{Content, Entries, Entry};
-pub use salvage::{SalvagedTable, TableSalvage};
+pub use salvage::{SalvagedTable, TableSalvage, note_salvage};
 pub use survey::{
     BlobFacts, FileFacts, LevelAndRun, LogFacts, ManifestFacts, SegmentFacts, Survey, TableFacts,
 };
@@ -145,14 +145,22 @@ impl Inspection {
         entries::changes(&self.folder, visit)
     }
 
-    /// See [`crate::internal::read_remnants`].
-    pub(crate) fn remnants(&self, visit: &mut crate::bulk::Visit<'_>) -> Result<(), EngineError> {
+    /// Visits all that is readable, for [`crate::bulk::read`] after it has found damage. Outdated
+    /// and removed values may be among it.
+    ///
+    /// # Errors
+    /// Those of `visit`, and if a file cannot be opened.
+    pub fn remnants(&self, visit: &mut crate::bulk::Visit<'_>) -> Result<(), EngineError> {
         remnants::visit(&self.folder, &self.files, visit)
     }
 
-    /// See [`crate::internal::repair_current`]. A manifest is complete before `CURRENT` names it,
-    /// and the one before it gets no further edit. So the newest one is right if it is sound.
-    pub(crate) fn repair_current(&self) -> Result<bool, EngineError> {
+    /// Writes a `CURRENT` that is missing or damaged again, and returns whether it did. A manifest
+    /// is complete before `CURRENT` names it, and the one before it gets no further edit. So the
+    /// newest one is right if it is sound.
+    ///
+    /// # Errors
+    /// If the folder cannot be read or written.
+    pub fn repair_current(&self) -> Result<bool, EngineError> {
         let folder = &self.folder;
         if folder.read(files::CURRENT)?.is_some_and(|it| manifest::parse_current(&it).is_some()) {
             return Ok(false);

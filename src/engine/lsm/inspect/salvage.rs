@@ -39,7 +39,6 @@ const TOMBSTONE: Item<'static> = Item { kind: EntryKind::Tombstone, expires_s: 0
 
 /// What a salvage does to one damaged table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SalvagedTable {
     pub name: String,
     /// The new name of its file. None: the file is missing.
@@ -60,6 +59,15 @@ pub struct TableSalvage<'a> {
     manifests: (u64, u64),
     contents: Contents,
     tables: Vec<SalvagedTable>,
+}
+
+/// Replaces the file [`UNFINISHED_SALVAGE`](crate::UNFINISHED_SALVAGE), durably. Until it is
+/// removed, only a salvage opens the engine.
+///
+/// # Errors
+/// If it cannot be written.
+pub fn note_salvage(engine: &std::path::Path, note: &[u8]) -> Result<(), EngineError> {
+    crate::disk::Folder::from(engine).replace(crate::lsm::UNFINISHED_SALVAGE, note)
 }
 
 impl TableSalvage<'_> {

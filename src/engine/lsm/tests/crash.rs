@@ -89,7 +89,7 @@ impl Store for Reclaiming {
     fn commit(&self, batch: Vec<Write>, sync: Option<SyncPolicy>) -> Result<(), EngineError> {
         match &batch[..] {
             [Write::Put { key, value }] if key.len() <= crate::wal::MAX_KEY_BYTES => {
-                self.0.ingest(&[quorate_storage::internal::Entry { key, value, expires_s: 0 }])
+                self.0.ingest(&[quorate_storage::Entry { key, value, expires_s: 0 }])
             }
             _ => self.0.commit_with(batch, sync),
         }

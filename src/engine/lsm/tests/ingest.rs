@@ -1,7 +1,7 @@
 //! Ingested tables among commits, under every strategy.
 
 use super::*;
-use quorate_storage::internal::Entry;
+use quorate_storage::Entry;
 use quorate_strategies::Family;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;

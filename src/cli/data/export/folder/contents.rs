@@ -4,7 +4,6 @@ use bytes::Bytes;
 use quorate_engine::EngineError;
 use quorate_engine::bulk::{self, Sorter};
 use quorate_engine::inspect::Inspection;
-use quorate_engine::internal::read_remnants;
 use quorate_protocol::storage::{SYSTEM_PREFIX, all_records, client_key};
 use quorate_server::internal::lost_writes;
 use quorate_server::{CHECKPOINT, checkpoint_of};
@@ -36,7 +35,7 @@ impl Contents {
             if !it.damage.is_empty() {
                 let advice = "`--partial` exports what is readable";
                 anyhow::ensure!(partial, "{}; {advice}", it.damage.join("; "));
-                read_remnants(&inspection, &mut |key, value| it.add(key, value))?;
+                inspection.remnants(&mut |key, value| it.add(key, value))?;
                 return Ok(it);
             }
         }

@@ -1,4 +1,4 @@
-//! What the server uses. It is not part of the public API.
+//! Reads the certificates of the trusted CAs.
 
 use crate::credentials::certificates;
 use crate::{SecurityError, read_text};

@@ -1,4 +1,4 @@
-//! What the other crates of this workspace use. It is not part of the public API.
+//! Bulk writes: the entries that an engine ingests, and commits of a bounded size.
 
 use crate::{Engine, EngineError, Write};
 use bytes::Bytes;
