@@ -1,12 +1,12 @@
 //! Builds the protocol's node from the node file and from what the data folder knows of its
 //! cluster. Where the two differ, the folder decides.
 
-use super::ServeError;
-use super::identity::Identity;
-use super::layout::{self, Layout};
+use crate::ServeError;
 use quorate_api::cluster::supported_features;
 use quorate_config::{EngineConfig, NodeConfig, Replication};
 use quorate_engine::Engine;
+use quorate_folder::Identity;
+use quorate_folder::layout::{self, Layout};
 use quorate_protocol::internal::{self, BlockSizes, Disk, Output, Shell, Start};
 use quorate_protocol::{Node, Now, Settings};
 
@@ -49,7 +49,7 @@ pub fn node(
         fingerprint: fingerprint(config, identity),
         agreement: identity.agreement(),
         marks: Some(internal::Marks::of(engine)),
-        summary: super::summary_file::take(identity, data),
+        summary: crate::summary_file::take(identity, data),
         suits_paxos: config.cluster.suits_paxos(),
         space: Default::default(),
         is_fenced: identity.is_fenced(),
@@ -65,7 +65,7 @@ pub fn node(
         declared: Layout::of(config).shared.all_keyspaces(),
         disk,
         shell: Shell {
-            uptime: super::clocks::uptime(now),
+            uptime: crate::clocks::uptime(now),
             computes_placements: true,
             blocks: Some(block_sizes(config)),
             explains_requests: true,
@@ -77,7 +77,7 @@ pub fn node(
     let previous = identity.last_stop.filter(|_| is_untouched).map(|(actor, _)| actor);
     let has_disk = config.cluster.engine != EngineConfig::Memory;
     if has_disk && !internal::resume_journal(&mut node, engine, previous) {
-        super::summary_file::warn_of_rebuild();
+        crate::summary_file::warn_of_rebuild();
     }
     Ok((node, output))
 }

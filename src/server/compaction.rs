@@ -1,6 +1,6 @@
 //! A full compaction on an operator's request. It may take hours, so callers start it and poll.
 
-use super::handle::NodeHandle;
+use crate::handle::NodeHandle;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;

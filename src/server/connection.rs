@@ -297,7 +297,8 @@ impl AsyncWrite for Connection {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::budget::{Room, tie_header};
+    use crate::budget::Room;
+    use crate::budget::tie_header;
     use crate::calls::Calls;
 
     #[test]

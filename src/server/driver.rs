@@ -26,22 +26,20 @@ mod warnings;
 
 pub use search::SEEKING;
 
-use super::ServeError;
-use super::budget::Memory;
-use super::clients::{self, Clients, IoThreads, Session};
-use super::clocks::Clocks;
-use super::handle::STOPPING;
-use super::hot_keys::HotKeys;
-use super::identity::Identity;
-use super::inbox::{Inbound, Receiver, Report, Sender};
-use super::metrics::DriverStats;
-use super::origin::Origin;
-use super::peers::Peers;
-use super::shared::Shared;
-use super::slow_log::SlowLog;
-use super::socket::Socket;
-use super::storage::{BackgroundScan, Range, Saves, Storage};
-use super::waiting::{Kind, Pending, Waiter, Waiting};
+use crate::ServeError;
+use crate::budget::Memory;
+use crate::clients::{self, Clients, IoThreads, Session};
+use crate::clocks::Clocks;
+use crate::handle::STOPPING;
+use crate::hot_keys::HotKeys;
+use crate::inbox::{Inbound, Receiver, Report, Sender};
+use crate::metrics::DriverStats;
+use crate::peers::Peers;
+use crate::shared::Shared;
+use crate::slow_log::SlowLog;
+use crate::socket::Socket;
+use crate::storage::{BackgroundScan, Range, Saves, Storage};
+use crate::waiting::{Kind, Pending, Waiter, Waiting};
 use bytes::Bytes;
 use event_loop::Owner;
 use mio::Poll;
@@ -49,6 +47,9 @@ use quorate_api::cluster::FEATURES;
 use quorate_api::internal::overload::{UNFINISHED_WRITES_MAX_BYTES, UnfinishedWrites, write_bytes};
 use quorate_api::{Failure, Message, Operation, Reply, Request};
 use quorate_engine::Write;
+use quorate_folder::Identity;
+use quorate_folder::checkpoint::unmark;
+use quorate_folder::origin::Origin;
 use quorate_protocol::internal::{self, Output, Signal};
 use quorate_protocol::{Effect, Event, Health, Input, Node, Now, Ticket, Timer};
 use std::sync::Arc;
@@ -132,7 +133,7 @@ pub struct State {
     search: Option<Box<search::Search>>,
     pub file: Option<Box<quorate_config::NodeConfig>>,
     logged_warnings: Vec<String>,
-    losses: super::losses::Log,
+    losses: crate::losses::Log,
     /// Why this node cannot go on.
     failed: Option<ServeError>,
 }
@@ -521,7 +522,8 @@ impl Driver {
             self.peers.introduce_again();
         }
         // Nor may it come back in this epoch as one that has all its data.
-        let unmarked = if self.node.has_empty_disk() { self.storage.unmark() } else { Ok(()) };
+        let unmarked =
+            if self.node.has_empty_disk() { unmark(self.storage.engine()) } else { Ok(()) };
         let keep = |()| self.identity.keep(self.shared.fingerprint(), state).map_err(Into::into);
         self.state.failed = unmarked.map_err(ServeError::from).and_then(keep).err();
         self.mark_founder();
@@ -629,7 +631,7 @@ impl Driver {
         if let Some(Err(error)) = self.node.superseded_by().map(|it| self.identity.go_above(it)) {
             tracing::warn!("cannot note the incarnation that the others know: {error}");
         }
-        let hangs = self.storage.hangs().then_some(super::storage::HANGS);
+        let hangs = self.storage.hangs().then_some(crate::storage::HANGS);
         let why_not_serving = why_not.and_then(|why| match self.shared.is_open() {
             true => self.node.why_not_serving().or(self.isolation().map(|_| why)),
             false => Some(why),

@@ -1,10 +1,10 @@
 //! Shows and changes the replication factor, for HTTP, gRPC and the client library.
 
-use super::budget::shortened;
-use super::handle::{NodeHandle, STOPPING};
-use super::http::{Problem, read};
-use super::inbox::Report;
-use super::join::{Failed, are_members, are_up, decide};
+use crate::budget::shortened;
+use crate::handle::{NodeHandle, STOPPING};
+use crate::http::{Problem, read};
+use crate::inbox::Report;
+use crate::join::{Failed, are_members, are_up, decide};
 use axum::Json;
 use axum::body::Body;
 use axum::extract::State;

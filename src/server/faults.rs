@@ -14,10 +14,10 @@ mod link;
 
 pub use link::FaultyLink;
 
-use super::UnderTest;
-use super::clocks::Clocks;
-use super::handle::NodeHandle;
-use super::http::{Problem, read};
+use crate::UnderTest;
+use crate::clocks::Clocks;
+use crate::handle::NodeHandle;
+use crate::http::{Problem, read};
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;

@@ -1,7 +1,7 @@
 //! Forwards a client's question to a member that the client cannot reach.
 
-use super::grpc_port::receive;
-use super::handle::{NodeHandle, STOPPING};
+use crate::grpc_port::receive;
+use crate::handle::{NodeHandle, STOPPING};
 use quorate_api::cluster::Hello;
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frames, Kind};

@@ -1,10 +1,10 @@
 //! The network side of [`quorate_protocol::founding`]: questions to other nodes, and the order to
 //! found a cluster.
 
-use super::handle::{NodeHandle, STOPPING};
-use super::inbox::Inbound;
-use super::join::{CONNECT_LIMIT, QUESTION_LIMIT, ask, chain, channel};
-use super::layout::parts;
+use crate::handle::{NodeHandle, STOPPING};
+use crate::inbox::Inbound;
+use crate::join::{CONNECT_LIMIT, QUESTION_LIMIT, ask, chain, channel};
+use quorate_folder::layout::parts;
 use quorate_protocol::founding::{Answer, POLL_US, Wait};
 use quorate_security::Connector;
 use quorate_wire::founding_client::FoundingClient;

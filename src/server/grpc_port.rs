@@ -10,14 +10,13 @@
 //!
 //! A TLS handshake may come before the first byte.
 
-use super::access::{Caller, Remote};
-use super::budget::{Budget, Class, Permit, SMALL_BYTES};
-use super::connection::{Activity, Connection};
-use super::handle::{NodeHandle, STOPPING};
-use super::inbox::Inbound;
-use super::join;
-use super::listener::{Listener, handshake};
-use super::{older_callers, socket};
+use crate::access::{Caller, Remote};
+use crate::budget::{Budget, Class, Permit, SMALL_BYTES};
+use crate::connection::{Activity, Connection};
+use crate::handle::{NodeHandle, STOPPING};
+use crate::inbox::Inbound;
+use crate::listener::{Listener, handshake};
+use crate::{join, older_callers, socket};
 use quorate_api::Outcome;
 use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::order::Order;
@@ -224,7 +223,7 @@ impl GrpcPort {
         let is_informed = |it| older_callers::check(it, &known, &self.node.shared.hello());
         let answer = match access.and_then(|()| order.iter().try_for_each(is_informed)) {
             Err(why) => (Told::Refused(why), self.node.shared.hello()),
-            Ok(()) => match super::forward::ask(&self.node, question).await? {
+            Ok(()) => match crate::forward::ask(&self.node, question).await? {
                 Some(answer) => answer,
                 None => {
                     let mut info = join::own_info(&self.node.config);
@@ -256,7 +255,7 @@ impl GrpcPort {
         self.node.order(order).await.map_err(|failure| {
             let is_open = failure.outcome() == Outcome::Unknown;
             let advice = if is_open { ". It may still take place; repeat the command" } else { "" };
-            format!("{}{advice}", super::keyspaces::status_of(failure).message())
+            format!("{}{advice}", crate::keyspaces::status_of(failure).message())
         })
     }
 
@@ -266,7 +265,7 @@ impl GrpcPort {
             Ask::Scrub => self.tell(Inbound::Input(Input::Scrub)).await?,
             Ask::Hints { pause } => self.tell(Inbound::Input(Input::PauseHints(pause))).await?,
             Ask::CreateKeyspace(ref keyspace) => {
-                if let Err(status) = super::keyspaces::create(&self.node, keyspace.clone()).await {
+                if let Err(status) = crate::keyspaces::create(&self.node, keyspace.clone()).await {
                     return Ok(Told::Refused(status.message().to_string()));
                 }
             }
@@ -301,7 +300,7 @@ impl GrpcPort {
                 Err(status) => Told::Refused(status.message().to_string()),
             },
             Ask::Compact { start } => {
-                Told::Compaction(super::compaction::report(&self.node, start))
+                Told::Compaction(crate::compaction::report(&self.node, start))
             }
             Ask::Members(change) => match join::change(&self.node, change).await {
                 Ok(members) => Told::Members(members),

@@ -1,15 +1,15 @@
 //! Access to the running node for HTTP and for unary gRPC calls.
 
-use super::Security;
-use super::access::{Denied, rules::Rule};
-use super::budget::{Budget, Class, Memory, Room, Slots};
-use super::calls::{Call, Calls};
-use super::clocks::Clocks;
-use super::connection::Activity;
-use super::inbox::{Gone, Inbound, Report, Sender};
-use super::shared::Shared;
-use super::space;
-use super::storage::Storage;
+use crate::access::Denied;
+use crate::access::rules::Rule;
+use crate::budget::{Budget, Class, Memory, Room, Slots};
+use crate::calls::{Call, Calls};
+use crate::clocks::Clocks;
+use crate::connection::Activity;
+use crate::inbox::{Gone, Inbound, Report, Sender};
+use crate::shared::Shared;
+use crate::storage::Storage;
+use crate::{Security, space};
 use quorate_api::cluster::portable_partitioning;
 use quorate_api::scan::Page;
 use quorate_api::trace::Trace;
@@ -52,7 +52,7 @@ pub struct NodeHandle {
     asks_engine: Arc<tokio::sync::Mutex<()>>,
     pub compaction: Arc<parking_lot::Mutex<quorate_wire::CompactionReport>>,
     pub last_stats: parking_lot::Mutex<Stats>,
-    pub redis_cursors: parking_lot::Mutex<super::redis::cursors::Cursors>,
+    pub redis_cursors: parking_lot::Mutex<crate::redis::cursors::Cursors>,
     /// The file system of the data folder cannot read from the page cache without blocking.
     pub has_blocking_reads: bool,
 }
@@ -231,7 +231,7 @@ impl NodeHandle {
         let open_us = status.unacknowledged.values().chain(&status.unseen_copies_us);
         let excluded = report.exclusion.as_ref();
         let takes_no_writes = match self.shared.why_not_ready() {
-            Some(why @ (quorate_api::READ_ONLY | super::storage::HANGS)) => {
+            Some(why @ (quorate_api::READ_ONLY | crate::storage::HANGS)) => {
                 Some(why.replace("this node ", ""))
             }
             Some(why @ quorate_protocol::CLOCK_AHEAD) => Some(format!("says: {why}")),
@@ -273,7 +273,7 @@ impl NodeHandle {
                 .or(takes_no_writes)
                 .or_else(|| report.wait.as_ref().map(ToString::to_string))
                 .or(excluded.map(|why| format!("cannot link to most members: {why}")))
-                .or_else(|| report.awaits_admission.then(|| super::losses::UNADMITTED.into()))
+                .or_else(|| report.awaits_admission.then(|| crate::losses::UNADMITTED.into()))
                 .or_else(|| waits_for_data(status))
                 .unwrap_or_default(),
             hot_keys: hot_keys.map(|(key, share)| HotKey { key, share }).collect(),
@@ -283,7 +283,7 @@ impl NodeHandle {
 
 /// Warns if so. Only `lsm` would read that way.
 fn has_blocking_reads(config: &NodeConfig) -> bool {
-    let file = std::fs::File::open(config.data.join(super::identity::FILE));
+    let file = std::fs::File::open(config.data.join(quorate_folder::IDENTITY));
     let blocks = matches!(config.cluster.engine, quorate_config::EngineConfig::Lsm(_))
         && file.is_ok_and(|it| quorate_platform::refuses_cached_reads(&it));
     if blocks {
@@ -318,8 +318,8 @@ fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
 fn member_status(status: &quorate_protocol::MemberStatus, report: &Report) -> MemberStatus {
     let score = if let Health::Suspect(score) = status.health { score } else { 0.0 };
     let resizes = report.agreement.as_ref().is_some_and(|it| it.next_factor.is_some())
-        || super::racks::is_rebalancing(report)
-        || super::racks::relocated(&report.members).any(|it| it.id == status.id);
+        || crate::racks::is_rebalancing(report)
+        || crate::racks::relocated(&report.members).any(|it| it.id == status.id);
     let Member { id, weight, rack, data_center } = status.member.clone();
     MemberStatus {
         id: id.0,

@@ -1,10 +1,10 @@
 //! The driver's inbox, for everything that does not come through its sockets. What the readers
 //! have found waits apart: a backlog of reads would otherwise leave no place for calls.
 
-use super::access::Caller;
-use super::budget::Permit;
-use super::peers::Connected;
-use super::socket::Stream;
+use crate::access::Caller;
+use crate::budget::Permit;
+use crate::peers::Connected;
+use crate::socket::Stream;
 use bytes::Bytes;
 use mio::{Poll, Token, Waker};
 use quorate_api::cluster::{Agreement, InactiveFeature};
@@ -97,7 +97,7 @@ pub enum Inbound {
     Placed(Box<quorate_protocol::Placed>),
     Block(quorate_protocol::internal::BlockResult),
     LoaderFree,
-    Search(super::founding::Sighting),
+    Search(crate::founding::Sighting),
     /// Goes to the node as it is.
     Input(Input),
     Status(oneshot::Sender<Box<Report>>),
@@ -134,7 +134,7 @@ pub struct Report {
     pub job_costs: Vec<(Job, Cost)>,
     pub due_bytes: u64,
     pub warnings: Vec<String>,
-    pub driver: super::metrics::DriverStats,
+    pub driver: crate::metrics::DriverStats,
 }
 
 /// Wakes the driver while it sleeps.

@@ -10,15 +10,14 @@
 //! A node that is a member already gets the same answer. So a node may be killed at any moment
 //! while it joins, and a member that has lost its disk comes back in the same way.
 
-use super::Security;
-use super::access::Remote;
-use super::admission::check_features;
-use super::budget::shortened;
-use super::grpc_port::receive;
-use super::handle::{NodeHandle, STOPPING};
-use super::inbox::{Inbound, Report};
-use super::layout::Layout;
-use super::listener::Listener;
+use crate::Security;
+use crate::access::Remote;
+use crate::admission::check_features;
+use crate::budget::shortened;
+use crate::grpc_port::receive;
+use crate::handle::{NodeHandle, STOPPING};
+use crate::inbox::{Inbound, Report};
+use crate::listener::Listener;
 use hyper_util::rt::TokioIo;
 use parking_lot::Mutex;
 use quorate_api::cluster::{Hello, NodeInfo};
@@ -26,6 +25,7 @@ use quorate_api::factor::Factor;
 use quorate_api::guarantees::{self, Guarantees};
 use quorate_api::{Failure, Header, Message, Outcome, Reply};
 use quorate_config::NodeConfig;
+use quorate_folder::layout::Layout;
 use quorate_protocol::Address;
 use quorate_protocol::topology::{ClusterState, EpochState, TopologyChange};
 use quorate_security::{Connector, Stream};

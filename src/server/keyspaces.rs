@@ -1,8 +1,8 @@
 //! Lists, creates, alters and drops keyspaces, for HTTP, frames and gRPC.
 
-use super::budget::shortened;
-use super::handle::NodeHandle;
-use super::inbox::Inbound;
+use crate::budget::shortened;
+use crate::handle::NodeHandle;
+use crate::inbox::Inbound;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::order::Order;
 use quorate_api::{Failure, Reply};

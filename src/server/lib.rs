@@ -47,12 +47,10 @@
 
 mod access;
 mod admission;
-mod advice;
 mod assembly;
 mod availability;
 mod budget;
 mod calls;
-mod checkpoint;
 mod clients;
 mod clocks;
 mod compaction;
@@ -61,31 +59,22 @@ mod driver;
 mod factor;
 mod faults;
 mod forward;
-mod founded;
 mod founding;
 mod grpc;
 mod grpc_port;
 mod handle;
 mod hot_keys;
 mod http;
-mod identity;
 mod inbox;
-mod incarnation;
-#[doc(hidden)]
-pub mod internal;
 mod join;
 mod keyspaces;
-mod layout;
 mod listener;
 mod losses;
 mod metrics;
-mod migration;
 mod older_callers;
-mod origin;
 mod outbox;
 mod peers;
 mod process;
-mod purge_mark;
 mod racks;
 mod redis;
 mod security;
@@ -101,22 +90,13 @@ mod summary_file;
 mod tests;
 mod waiting;
 
-#[doc(hidden)]
+pub use availability::witness;
 pub use founding::{NotFounded, init};
-pub use identity::{
-    ENGINE, IdentityError, checkpoint_of, copy_identity, has_cluster, latest_purge, mark_incomplete,
-};
 pub use join::{check_location, cluster_id};
-pub use migration::migrate;
-#[doc(hidden)]
-pub use migration::{holds_first_format, is_first_format, mark_restored};
-pub use quorate_protocol::internal::Age;
-pub use quorate_protocol::storage::{
-    BOOTSTRAPPED, CHECKPOINT, PASSED, PURGED, STREAMED, client_key,
-};
 pub use racks::missing_racks;
 pub use security::Security;
 pub use start::{ServeError, StartOptions, UnderTest, check, run};
+pub use strategies::keep_breaches_in;
 
 use std::time::Duration;
 
@@ -135,3 +115,23 @@ const HTTP2_STREAMS: u32 = 128;
 
 /// How long a stopping node waits for the requests that it has taken.
 const DRAIN: Duration = Duration::from_secs(5);
+
+pub use quorate_folder::{
+    ENGINE, FolderError as IdentityError, checkpoint_of, copy_identity, has_cluster,
+    holds_first_format, is_first_format, latest_purge, mark_incomplete, mark_restored, migrate,
+};
+pub use quorate_protocol::internal::Age;
+pub use quorate_protocol::storage::{
+    BOOTSTRAPPED, CHECKPOINT, PASSED, PURGED, STREAMED, client_key,
+};
+
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::{keep_breaches_in, witness};
+    pub use quorate_folder::advice::WITHOUT_SALVAGE;
+    pub use quorate_folder::checkpoint::lost_writes;
+    pub use quorate_folder::{
+        Known, doubt_purge_mark, known_of, needs_backup, purged_up_to, repair_identity,
+        settle_purge_mark,
+    };
+}

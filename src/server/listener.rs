@@ -1,8 +1,8 @@
 //! Accepts connections, and completes their TLS handshakes.
 
-use super::Security;
-use super::access::note_denial;
-use super::grpc_port::{FIRST_FRAME, tune};
+use crate::Security;
+use crate::access::note_denial;
+use crate::grpc_port::{FIRST_FRAME, tune};
 use quorate_security::{Acceptor, Stream};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::io;

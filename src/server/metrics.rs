@@ -8,9 +8,9 @@ mod health;
 mod jobs;
 mod strategies;
 
-use super::inbox::Report;
-use super::process::Process;
-use super::waiting::Kind;
+use crate::inbox::Report;
+use crate::process::Process;
+use crate::waiting::Kind;
 use bytes::Bytes;
 use prometheus_client::encoding::{EncodeMetric, MetricEncoder, NoLabelSet};
 use prometheus_client::metrics::counter::ConstCounter;

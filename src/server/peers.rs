@@ -17,13 +17,13 @@
 //! and requests that wait for this peer ask another one at once. A peer that connects to us is
 //! alive, so the link to it does not wait for its next attempt.
 
-use super::admission::{self, Mismatch, Own};
-use super::clocks::Clocks;
-use super::faults::{Faults, FaultyLink};
-use super::grpc_port::tune;
-use super::inbox::{Inbound, Sender};
-use super::outbox::Outbox;
-use super::socket::{Socket, Stream};
+use crate::admission::{self, Mismatch, Own};
+use crate::clocks::Clocks;
+use crate::faults::{Faults, FaultyLink};
+use crate::grpc_port::tune;
+use crate::inbox::{Inbound, Sender};
+use crate::outbox::Outbox;
+use crate::socket::{Socket, Stream};
 use quorate_api::cluster::Hello;
 use quorate_api::extension::Class;
 use quorate_api::room::{has_room, size_class};

@@ -1,8 +1,8 @@
 //! State of the driver that connections read without a message to it.
 
-use super::driver::SEEKING;
-use super::faults::Faults;
-use super::handle::STARTING;
+use crate::driver::SEEKING;
+use crate::faults::Faults;
+use crate::handle::STARTING;
 use parking_lot::Mutex;
 use quorate_api::cluster::{Agreement, Hello};
 use quorate_api::keyspace::Keyspace;
@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 
 /// Published by the driver, read by everyone.
 pub struct Shared {
-    pub founder: crate::founded::Founder,
+    pub founder: quorate_folder::Founder,
     id: NodeId,
     /// Tells the nodes of this cluster from those of others.
     fingerprint: AtomicU64,
@@ -152,7 +152,7 @@ impl Shared {
         self.stopping.load(Ordering::Acquire)
     }
 
-    pub fn of(self, founder: crate::founded::Founder) -> Self {
+    pub fn of(self, founder: quorate_folder::Founder) -> Self {
         Shared { founder, ..self }
     }
 

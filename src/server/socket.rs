@@ -3,8 +3,8 @@
 
 mod tls;
 
-use super::clients::Pipe;
-use super::outbox::Outbox;
+use crate::clients::Pipe;
+use crate::outbox::Outbox;
 use mio::net::{TcpStream, UnixStream};
 use mio::{Interest, Registry, Token};
 use quorate_wire::frame::{Batch, Frames};

@@ -1,12 +1,12 @@
 //! Watches the free space of the disk. A full disk makes the engine read-only until the node is
 //! restarted, so the node stops writes before that, and takes them again by itself.
 
-use super::handle::NodeHandle;
-use super::identity::Identity;
-use super::inbox::Inbound;
+use crate::handle::NodeHandle;
+use crate::inbox::Inbound;
 use quorate_config::EngineConfig;
 use quorate_engine::Stats;
 use quorate_engine::disk::{Disk, Real, free_bytes};
+use quorate_folder::Identity;
 use quorate_protocol::{Input, Space};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -91,7 +91,7 @@ pub async fn watch_space(node: Arc<NodeHandle>, identity: Weak<Identity>) {
 
 /// Connections get only descriptors that the engine does not need.
 fn count_files(node: &NodeHandle) {
-    if let Ok(files) = node.config.data.join(super::identity::ENGINE).read_dir() {
+    if let Ok(files) = node.config.data.join(quorate_folder::ENGINE).read_dir() {
         node.slots.set_engine_files(files.count() as u64);
     }
     if let count @ 1.. = node.slots.shed() {
@@ -108,7 +108,7 @@ struct LockFile {
 
 impl LockFile {
     fn of(data: &Path) -> io::Result<LockFile> {
-        let path = absolute(data)?.join(super::identity::ENGINE).join("LOCK");
+        let path = absolute(data)?.join(quorate_folder::ENGINE).join("LOCK");
         Ok(LockFile { inode: Real.inode(&path)?, path })
     }
 

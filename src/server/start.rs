@@ -1,39 +1,35 @@
 //! Starts and stops a node: bind the ports, lock the data folder, open the engine, serve, drain,
 //! close.
 
-use super::Security;
-use super::advice::{FOREIGN, SALVAGE};
-use super::assembly::{self, Data};
-use super::budget::Memory;
-use super::clients::IoThreads;
-use super::clocks::wall_us;
-use super::driver::{Driver, State};
-use super::founded::Founder;
-use super::grpc::{ClientService, bounds};
-use super::grpc_port::GrpcPort;
-use super::handle::NodeHandle;
-use super::identity::{ENGINE, Identity, IdentityError};
-use super::inbox::{self, Inbound, Sender};
-use super::join::{Callers, greet, join, show_life};
-use super::keyspaces::KeyspaceService;
-use super::layout::{Layout, fingerprint};
-use super::listener::{self, Listener};
-use super::origin;
-use super::peers::{LinkContext, OUTBOX_BYTES, Peers};
-use super::shared::Shared;
-use super::space::watch_space;
-use super::storage::{Commits, Storage};
-use super::{
-    DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, checkpoint,
-    faults, founding, http,
+use crate::assembly::{self, Data};
+use crate::budget::Memory;
+use crate::clients::IoThreads;
+use crate::clocks::wall_us;
+use crate::driver::{Driver, State};
+use crate::grpc::{ClientService, bounds};
+use crate::grpc_port::GrpcPort;
+use crate::handle::NodeHandle;
+use crate::inbox::{self, Inbound, Sender};
+use crate::join::{Callers, greet, join, show_life};
+use crate::keyspaces::KeyspaceService;
+use crate::listener::{self, Listener};
+use crate::peers::{LinkContext, OUTBOX_BYTES, Peers};
+use crate::shared::Shared;
+use crate::space::watch_space;
+use crate::storage::{Commits, Storage};
+use crate::{
+    DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, Security, faults,
+    founding, http,
 };
-use quorate_config::{Address, EngineConfig, Found, NodeConfig};
+use quorate_config::{Address, Found, NodeConfig};
 use quorate_engine::EngineError;
+use quorate_folder::layout::{Layout, fingerprint};
+use quorate_folder::{ENGINE, FolderError, Founder, Identity, checkpoint, origin};
 use quorate_protocol::founding::LISTEN_US;
+use quorate_protocol::storage::STREAMED;
 use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{BadSettings, Settings};
 use quorate_security::SecurityError;
-use quorate_strategies::NodeId;
 use quorate_strategies::internal::{caught, is_outside};
 use quorate_wire::bounded_scans_server::BoundedScansServer;
 use quorate_wire::counters_server::CountersServer;
@@ -78,34 +74,23 @@ pub enum ServeError {
     #[error(transparent)]
     Settings(#[from] BadSettings),
     #[error(transparent)]
-    Identity(#[from] IdentityError),
-    #[error(
-        "{path}: an engine has its files here, and `engine: memory` would start without this data; \
-         set that engine again, or give the node another `data`"
-    )]
-    HasFiles { path: String },
-    #[error("{path}: `{ENGINE}` holds the data of {found}, not of {expected}; {FOREIGN}")]
-    OtherEngine { path: String, found: NodeId, expected: NodeId },
-    #[error(
-        "{path}: this is the data of a cluster at {was}, and no member has such an address now. If \
-         it is the wrong backup or volume, it would overwrite the other replicas: {FOREIGN}. If \
-         the cluster has moved, put one of those addresses into each file, as `moved_from`"
-    )]
-    OtherCluster { path: String, was: String },
+    Identity(#[from] FolderError),
     #[error(transparent)]
     Security(#[from] SecurityError),
     #[error("cannot join the cluster: {0}")]
     Join(String),
-    #[error("engine: {0}{advice}", advice = way_out(.0))]
-    Engine(#[from] EngineError),
-    #[error("{path}: cannot migrate, and the data is unchanged: {what}")]
-    Migration { path: String, what: String },
     #[error("{0}")]
     Strategy(String),
     #[error("cannot start: {0}")]
     Threads(io::Error),
     #[error("{what} ended: {reason}")]
     Ended { what: &'static str, reason: String },
+}
+
+impl From<EngineError> for ServeError {
+    fn from(error: EngineError) -> ServeError {
+        ServeError::Identity(error.into())
+    }
 }
 
 /// What helps where the address is not of this machine.
@@ -174,7 +159,7 @@ pub fn run(
         tracing::warn!("`{}` is {}; recommended: {}", it.field, it.found, it.allowed);
     }
     listener::raise_limit();
-    super::strategies::watch(&config);
+    crate::strategies::watch(&config);
     let mut builder = match config.threads {
         0 | 1 => tokio::runtime::Builder::new_current_thread(),
         threads => {
@@ -185,7 +170,7 @@ pub fn run(
     };
     let runtime = builder.enable_all().build().map_err(ServeError::Threads)?;
     let result = runtime.block_on(async {
-        tokio::spawn(super::security::watch(Arc::clone(&security)));
+        tokio::spawn(crate::security::watch(Arc::clone(&security)));
         // A node that joins may have to wait for the others.
         let running = tokio::select! {
             running = Running::start(config, (options, founder), security) => running?,
@@ -261,13 +246,6 @@ impl Listeners {
     }
 }
 
-fn way_out(error: &EngineError) -> String {
-    match error {
-        EngineError::Corrupt { .. } => format!(". To go on, {SALVAGE}"),
-        _ => String::new(),
-    }
-}
-
 /// Locks the data folder. A node that is no member yet asks to become one.
 async fn claim(config: &NodeConfig, ports: &mut Listeners) -> Result<Arc<Identity>, ServeError> {
     let (layout, wall_s) = (Layout::of(config), wall_us() / 1_000_000);
@@ -291,16 +269,6 @@ async fn claim(config: &NodeConfig, ports: &mut Listeners) -> Result<Arc<Identit
     Ok(Arc::new(identity))
 }
 
-/// The engine `memory` opens no folder, so it does not notice the data of another one.
-fn refuse_files(config: &NodeConfig) -> Result<(), ServeError> {
-    let files = config.data.join(ENGINE);
-    let has_files = files.read_dir().is_ok_and(|mut all| all.next().is_some());
-    if has_files && config.cluster.engine == EngineConfig::Memory {
-        return Err(ServeError::HasFiles { path: files.display().to_string() });
-    }
-    Ok(())
-}
-
 /// Leaves the search for the cluster to a task, and to the driver.
 fn search(driver: &mut Driver, node: &Arc<NodeHandle>) {
     let config = &node.config;
@@ -315,14 +283,25 @@ fn search(driver: &mut Driver, node: &Arc<NodeHandle>) {
 
 /// Finds out what the engine holds, and saves the next checkpoint.
 fn check_data(storage: &Storage, identity: &Identity, is_new: bool) -> Result<Data, ServeError> {
-    let data = match checkpoint::is_whole(storage, identity)? {
+    let data = match checkpoint::is_whole(storage.engine(), identity)? {
         true => Data::Whole,
         // Whatever loses records also removes this progress.
-        false if storage.engine().get(&crate::STREAMED)?.is_some() => Data::Partial,
+        false if storage.engine().get(&STREAMED)?.is_some() => Data::Partial,
         false => Data::Lost,
     };
-    checkpoint::advance(storage, identity);
+    checkpoint::advance(storage.engine(), identity);
     Ok(if is_new && identity.is_first { Data::Unused } else { data })
+}
+
+/// Migrates, and answers health checks meanwhile, so that no supervisor restarts the node.
+async fn migrate(config: &NodeConfig, http: &mut Listener) -> Result<(), ServeError> {
+    let config = config.clone();
+    let ended = tokio::select! {
+        ended = tokio::task::spawn_blocking(move || quorate_folder::migrate(&config, false)) => ended,
+        never = show_life(http) => match never {},
+    };
+    let panicked = |reason: String| ServeError::Ended { what: "the migration", reason };
+    Ok(ended.map_err(|error| panicked(error.to_string()))?.map(drop)?)
 }
 
 /// Checks the settings, binds the ports and migrates the data folder.
@@ -330,8 +309,8 @@ async fn prepare(config: &NodeConfig, security: &Arc<Security>) -> Result<Listen
     config.cluster.check(quorate_config::REPLICAS_MAX).map_err(BadSettings::from)?;
     check(config)?;
     let mut listeners = Listeners::bind(config, security).await?;
-    refuse_files(config)?;
-    super::migration::at_start(config, &mut listeners.http).await?;
+    origin::refuse_files(config)?;
+    migrate(config, &mut listeners.http).await?;
     Ok(listeners)
 }
 
@@ -349,7 +328,7 @@ impl Running {
         security: Arc<Security>,
     ) -> Result<Running, ServeError> {
         if !at_once {
-            super::incarnation::wait_until_unused(&config.data).await;
+            tokio::time::sleep(quorate_folder::until_new_incarnation(&config.data)).await;
         }
         let mut listeners = prepare(&config, &security).await?;
         let kept = origin::check_identity(&config)?;
@@ -459,7 +438,7 @@ impl Running {
         let closed = tokio::task::spawn_blocking(move || {
             self.storage.stop();
             self.identity.stop();
-            checkpoint::advance(&self.storage, &self.identity);
+            checkpoint::advance(self.storage.engine(), &self.identity);
             self.storage.engine().close()
         });
         closed
@@ -522,7 +501,7 @@ fn serve_grpc(
     let routes = routes.add_service(crate::factor::service(node));
     let routes = routes.add_service(crate::compaction::service(node));
     let routes = routes.add_service(founding::service(node));
-    let routes = super::grpc::with_conventions(routes, &port);
+    let routes = crate::grpc::with_conventions(routes, &port);
     let routes = routes.route("/quorate.v1.Peer/Link", axum::routing::post(refuse_grpc_peer));
     let routes = routes.layer(counted);
     let router = Server::builder()
@@ -545,7 +524,7 @@ fn serve_grpc(
 
 fn serve_redis(listener: Option<Listener>, node: &Arc<NodeHandle>, closing: &CancellationToken) {
     if let Some(listener) = listener {
-        tokio::spawn(super::redis::listen(listener, Arc::clone(node), closing.clone()));
+        tokio::spawn(crate::redis::listen(listener, Arc::clone(node), closing.clone()));
     }
 }
 

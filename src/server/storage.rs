@@ -24,21 +24,22 @@ pub use loads::Range;
 pub use scanner::BackgroundScan;
 pub use watchdog::HANGS;
 
-use super::advice::SALVAGE;
-use super::clocks::Clocks;
-use super::inbox::{Inbound, Sender};
+use crate::clocks::Clocks;
+use crate::inbox::{Inbound, Sender};
 use bytes::{Bytes, BytesMut};
 use durations::Durations;
 use loads::{Loads, Read, large_bytes};
 use parking_lot::{Condvar, Mutex};
 use quorate_config::{EngineConfig, NodeConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
+use quorate_folder::advice::SALVAGE;
 use quorate_protocol::internal::{TORN, ends_round};
-use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED, needs_sync};
+use quorate_protocol::storage::needs_sync;
 use quorate_protocol::{Input, Ticket};
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 use watchdog::Watchdog;
@@ -435,12 +436,6 @@ impl Storage {
             // The next commit reports a failure.
             let _ = self.engine.commit_with(vec![mark], Some(SyncPolicy::Never));
         }
-    }
-
-    /// Forgets that data was read from the others: durably, and on the caller's thread.
-    pub fn unmark(&self) -> Result<(), EngineError> {
-        let marks = [BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key });
-        self.engine.commit_with(marks.into(), Some(SyncPolicy::Always))
     }
 
     /// The writer's thread.

@@ -4,8 +4,8 @@
 //! The actor is drawn at each start. So the file counts only for the very next start on the same
 //! folder, and only if the engine has lost nothing. The node checks the rest by its checksum.
 
-use super::assembly::Data;
-use super::identity::Identity;
+use crate::assembly::Data;
+use quorate_folder::Identity;
 use std::{fs, io};
 
 const FILE: &str = "summary";

@@ -1,20 +1,20 @@
 //! A node with a slow disk.
 #![allow(clippy::unwrap_used)]
 
-use super::clocks::Clocks;
-use super::driver::{Driver, State};
-use super::identity::Identity;
-use super::inbox::{self, Inbound, Receiver};
-use super::layout::Layout;
-use super::peers::{LinkContext, Peers};
-use super::shared::Shared;
-use super::socket::Stream;
-use super::storage::{Commits, Saves, Storage};
+use crate::clocks::Clocks;
+use crate::driver::{Driver, State};
+use crate::inbox::{self, Inbound, Receiver};
+use crate::peers::{LinkContext, Peers};
+use crate::shared::Shared;
+use crate::socket::Stream;
+use crate::storage::{Commits, Saves, Storage};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Memory, Peek, Show, Stats, Write, wal};
+use quorate_folder::Identity;
+use quorate_folder::layout::Layout;
 use quorate_protocol::{Boot, Input, Node, Settings};
 use quorate_strategies::conflict::LOGICAL_BITS;
 use quorate_strategies::{Choice, Compaction, Conflict, NodeId};

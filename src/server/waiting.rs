@@ -7,7 +7,7 @@
 //! read must not join: a write may have been acknowledged in between. Where a round has
 //! no time to copy a large reply for all, the rest is read again, within the usual timeout.
 
-use super::clients::ClientId;
+use crate::clients::ClientId;
 use bytes::Bytes;
 use quorate_api::trace::Step;
 use quorate_api::{Operation, Reply, Request};

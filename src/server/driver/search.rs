@@ -4,12 +4,13 @@
 //! and has no link. When the search ends, another one is built in its place.
 
 use super::{Driver, State};
+use crate::ServeError;
 use crate::assembly::{self, Data};
 use crate::founding::Sighting;
-use crate::{ServeError, origin};
 use quorate_api::Header;
 use quorate_api::cluster::Hello;
 use quorate_config::NodeConfig;
+use quorate_folder::origin;
 use quorate_protocol::founding::{Seeker, Start, Wait};
 use quorate_protocol::{Input, Settings};
 use std::io;

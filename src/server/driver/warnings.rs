@@ -1,9 +1,9 @@
 //! Where the node file no longer suits what the cluster has become.
 
 use super::Driver;
-use crate::layout::{Layout, fingerprint};
 use crate::racks::missing_racks;
 use quorate_api::guarantees;
+use quorate_folder::layout::{Layout, fingerprint};
 
 /// The default of `limits.stream_kib_per_s` up to 0.3.0.
 const JOINED_KIB_PER_S: u64 = 51_200;

@@ -58,13 +58,13 @@ mod sets;
 mod value;
 mod writes;
 
-use super::access::rules::{self, Rule};
-use super::budget::{SMALL_BYTES, tie, tie_header};
-use super::calls::Call;
-use super::faults;
-use super::handle::NodeHandle;
-use super::metrics::Snapshot;
-use super::process::Process;
+use crate::access::rules::{self, Rule};
+use crate::budget::{SMALL_BYTES, tie, tie_header};
+use crate::calls::Call;
+use crate::faults;
+use crate::handle::NodeHandle;
+use crate::metrics::Snapshot;
+use crate::process::Process;
 use axum::Router;
 use axum::body::{Body, HttpBody};
 use axum::extract::{ConnectInfo, Extension, MatchedPath, Request, State};
@@ -238,7 +238,7 @@ async fn metrics(State(node): State<Arc<NodeHandle>>, headers: header::HeaderMap
     match snapshot.render() {
         Ok(text) if accept.contains("text/plain") && !accept.contains("openmetrics") => {
             let content_type = [(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")];
-            (content_type, super::metrics::to_prometheus_text(&text)).into_response()
+            (content_type, crate::metrics::to_prometheus_text(&text)).into_response()
         }
         Ok(text) => {
             let content_type = "application/openmetrics-text; version=1.0.0; charset=utf-8";

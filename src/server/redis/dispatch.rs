@@ -7,12 +7,11 @@ use super::context::{Context, Kind};
 use super::databases::Database;
 use super::error::{Error, Prefix};
 use super::job::{Job, LANES, Task};
-use super::parser;
 use super::pipeline::{Order, Place};
 use super::program::{self, Instruction, Unit};
 use super::session::Session;
-use super::suggestion;
 use super::table::{Access, Command, READ, Scope};
+use super::{parser, suggestion};
 use bytes::Bytes;
 use smallvec::SmallVec;
 

@@ -2,10 +2,10 @@
 
 use super::arguments::keyword;
 use super::cell::{Cell, CellHandler, Replied};
-use super::commands::expiry::Unit;
+use super::commands::expiry::{self, Unit};
 use super::commands::{
-    connection, expiry, hashes, info, keys, members, numbers, scan, scripting, server, sets,
-    strings, transactions,
+    connection, hashes, info, keys, members, numbers, scan, scripting, server, sets, strings,
+    transactions,
 };
 use super::dispatch::Planner;
 use super::error::Error;

@@ -1,9 +1,8 @@
 //! Every route, RPC and frame, with every kind of caller. What each row needs is stated here a
 //! second time, independently of `rules`.
 
-use super::Node;
 use super::calls::{Call, Outcome, Who, request};
-use super::users;
+use super::{Node, users};
 use crate::access::rules::ROUTES;
 use crate::handle::NodeHandle;
 use Need::*;

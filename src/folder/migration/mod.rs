@@ -26,10 +26,8 @@ mod tests;
 
 pub use header::{is_first_format, mark_restored};
 
-use super::ServeError;
-use super::identity::{BACKUP, ENGINE, IdentityError};
-use super::join::show_life;
-use super::listener::Listener;
+use crate::error::FolderError;
+use crate::names::{BACKUP, ENGINE, LOCK};
 use bytes::Bytes;
 use header::{Header, IDENTITY};
 use plan::Plan;
@@ -39,7 +37,6 @@ use quorate_engine::lock::Lock;
 use quorate_engine::{EngineError, bulk};
 use quorate_protocol::storage::CHECKPOINT;
 use quorate_strategies::conflict::Record;
-use rollback::keep_backup;
 use std::fs::File;
 use std::ops::ControlFlow::{Break, Continue};
 use std::path::{Path, PathBuf};
@@ -52,19 +49,8 @@ use std::sync::Arc;
 /// # Errors
 /// If the folder is in use, damaged, of a newer format or not that of `config`, or if the disk
 /// lacks space. No data is lost.
-pub fn migrate(config: &NodeConfig, force: bool) -> Result<bool, ServeError> {
+pub fn migrate(config: &NodeConfig, force: bool) -> Result<bool, FolderError> {
     Migration { config, force, free_bytes, after_step: &|| () }.run()
-}
-
-/// Migrates, and answers health checks meanwhile, so that no supervisor restarts the node.
-pub async fn at_start(config: &NodeConfig, http: &mut Listener) -> Result<(), ServeError> {
-    let config = config.clone();
-    let ended = tokio::select! {
-        ended = tokio::task::spawn_blocking(move || migrate(&config, false)) => ended,
-        never = show_life(http) => match never {},
-    };
-    let panicked = |reason: String| ServeError::Ended { what: "the migration", reason };
-    ended.map_err(|error| panicked(error.to_string()))?.map(drop)
 }
 
 /// Whether the folder of a closed engine holds a node's records of format 1, and no later ones.
@@ -95,7 +81,7 @@ struct Migration<'a> {
 }
 
 impl Migration<'_> {
-    fn run(&self) -> Result<bool, ServeError> {
+    fn run(&self) -> Result<bool, FolderError> {
         let data = &self.config.data;
         if Header::read(data)?.is_none() && self.source().is_none() {
             return Ok(false);
@@ -113,7 +99,7 @@ impl Migration<'_> {
         let before = header.and_then(Header::into_node);
         if let Some(found) = before.as_ref().map(|it| it.id).filter(|id| *id != self.config.id) {
             let (path, expected) = (data.display().to_string(), self.config.id);
-            return Err(IdentityError::OtherNode { path, found, expected }.into());
+            return Err(FolderError::OtherNode { path, found, expected }.into());
         }
         let backup = Header::read_file(&data.join(BACKUP))?.and_then(Header::into_node);
         let backup = backup.filter(|node| node.format > 1);
@@ -148,8 +134,8 @@ impl Migration<'_> {
         (bulk::engine_of(data).is_some() && !is_nested).then(|| data.clone())
     }
 
-    fn refusal(&self, what: String) -> ServeError {
-        ServeError::Migration { path: self.config.data.display().to_string(), what }
+    fn refusal(&self, what: String) -> FolderError {
+        FolderError::Migration { path: self.config.data.display().to_string(), what }
     }
 }
 
@@ -167,13 +153,13 @@ fn is_old_or_empty(engine: &Path) -> bool {
 }
 
 /// The lock that every release takes on a data folder.
-fn lock(data: &Path) -> Result<Lock, IdentityError> {
-    let path = data.join("identity.lock");
+fn lock(data: &Path) -> Result<Lock, FolderError> {
+    let path = data.join(LOCK);
     let taken = File::options().append(true).create(true).open(&path).and_then(Lock::take);
     let path = path.display().to_string();
     match taken {
-        Ok(lock) => lock.ok_or(IdentityError::InUse { path }),
-        Err(source) => Err(IdentityError::Io { path, source }),
+        Ok(lock) => lock.ok_or(FolderError::InUse { path }),
+        Err(source) => Err(FolderError::Io { path, source }),
     }
 }
 

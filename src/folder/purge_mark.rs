@@ -7,6 +7,7 @@
 //! Releases up to 0.3.0 wrote no mark before their first purge. Their engines are known by a
 //! checkpoint without [`MARKED`], and without a table that one of their salvages has set aside.
 
+use crate::log;
 use bytes::Bytes;
 use quorate_config::SyncPolicy;
 use quorate_engine::{Engine, EngineError, Write};
@@ -50,7 +51,7 @@ pub fn settle_purge_mark(dir: &Path, engine: &dyn Engine, latest: u64) -> Result
     }
     let revision = purged_up_to(dir, |key| engine.get(key), latest)?;
     if has_had_one.is_some() && revision > 0 {
-        tracing::warn!(
+        log::warn!(
             "the mark of finished keyspace drops is lost, so none is repeated; if one was still \
              in progress on this node, some of its keys may remain"
         );

@@ -3,8 +3,9 @@
 use super::install::{NEW, remove_all};
 use super::plan::{Plan, Survey};
 use super::{Migration, folder, legacy};
-use crate::ServeError;
-use crate::clocks::wall_us;
+use crate::clock::wall_us;
+use crate::error::FolderError;
+use crate::log;
 use bytes::Bytes;
 use quorate_config::EngineConfig;
 use quorate_engine::EngineError;
@@ -28,12 +29,12 @@ impl Migration<'_> {
         plan: &Plan,
         source: &Path,
         survey: &Survey,
-    ) -> Result<(), ServeError> {
+    ) -> Result<(), FolderError> {
         let work = self.work();
         remove_all(&work)?;
         self.check(source, survey)?;
         let (Survey { records, bytes, .. }, data) = (survey, self.config.data.display());
-        tracing::info!(%data, records, bytes, "migrating from data format 1");
+        log::info!(%data, records, bytes, "migrating from data format 1");
         let built = self.build(plan, source, survey);
         if built.is_err() {
             // The disk may be full. The next attempt removes what remains.
@@ -42,7 +43,7 @@ impl Migration<'_> {
         built
     }
 
-    fn check(&self, source: &Path, survey: &Survey) -> Result<(), ServeError> {
+    fn check(&self, source: &Path, survey: &Survey) -> Result<(), FolderError> {
         if !self.config.join.is_empty() {
             let what = "found `join`; allowed: the node file that the data was written with";
             return Err(self.refusal(what.to_string()));
@@ -57,7 +58,7 @@ impl Migration<'_> {
                      in `quorate engine migrate --help`"
                 )));
             }
-            tracing::warn!("{found}");
+            log::warn!("{found}");
         }
         // One copy is for sorting. The pages of a B-tree are half full, and its file doubles.
         let is_tree = matches!(self.config.cluster.engine, EngineConfig::Btree(_));
@@ -72,7 +73,7 @@ impl Migration<'_> {
         }
     }
 
-    fn build(&self, plan: &Plan, source: &Path, survey: &Survey) -> Result<(), ServeError> {
+    fn build(&self, plan: &Plan, source: &Path, survey: &Survey) -> Result<(), FolderError> {
         let work = self.work();
         folder(&work).create()?;
         (self.after_step)();
@@ -192,7 +193,7 @@ pub struct Progress {
 
 impl Progress {
     pub fn start(phase: &'static str, total: Option<u64>) -> Progress {
-        tracing::info!(total, "migration: {phase}");
+        log::info!(total, "migration: {phase}");
         Progress { phase, total, done: 0, logged: Instant::now() }
     }
 
@@ -200,7 +201,7 @@ impl Progress {
         self.done += 1;
         if self.done.is_multiple_of(64) && self.logged.elapsed() >= LOG_EVERY {
             self.logged = Instant::now();
-            tracing::info!(done = self.done, total = self.total, "migration: {}", self.phase);
+            log::info!(done = self.done, total = self.total, "migration: {}", self.phase);
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Closes a data folder to other accounts, also one that an earlier release or its operator made.
 
-use super::{ENGINE, FENCED, OUTDATED};
+use crate::log;
+use crate::names::{ENGINE, FENCED, OUTDATED};
 use quorate_platform::private::restrict_path;
 use std::io::ErrorKind;
 use std::path::Path;
@@ -22,6 +23,6 @@ pub fn restrict(folder: &Path) {
         && !is_closed
     {
         let path = engine.display();
-        tracing::warn!("other accounts may read {path}: {error}; make this account its owner");
+        log::warn!("other accounts may read {path}: {error}; make this account its owner");
     }
 }

@@ -1,12 +1,14 @@
 //! Why a data folder is refused, and what to do about it.
 
-use super::{ENGINE, FILE, NEWEST_FORMAT};
-use crate::advice::WITHOUT_SALVAGE;
+use crate::advice::{FOREIGN, SALVAGE, WITHOUT_SALVAGE};
+use crate::names::{ENGINE, FILE, NEWEST_FORMAT};
+use quorate_engine::EngineError;
 use quorate_strategies::NodeId;
 use std::io;
+use std::path::Path;
 
 #[derive(Debug, thiserror::Error)]
-pub enum IdentityError {
+pub enum FolderError {
     #[error("{path}: {source}")]
     Io { path: String, source: io::Error },
     #[error("{path}: another process uses this data folder")]
@@ -68,12 +70,41 @@ pub enum IdentityError {
     AheadOfTime { path: String, incarnation: u64, wall_s: u64 },
     #[error("{path}: holds the {FILE} of an earlier start of this node; allowed: a new folder")]
     Older { path: String },
+    #[error(
+        "{path}: an engine has its files here, and `engine: memory` would start without this data; \
+         set that engine again, or give the node another `data`"
+    )]
+    HasFiles { path: String },
+    #[error("{path}: `{ENGINE}` holds the data of {found}, not of {expected}; {FOREIGN}")]
+    OtherEngine { path: String, found: NodeId, expected: NodeId },
+    #[error(
+        "{path}: this is the data of a cluster at {was}, and no member has such an address now. If \
+         it is the wrong backup or volume, it would overwrite the other replicas: {FOREIGN}. If \
+         the cluster has moved, put one of those addresses into each file, as `moved_from`"
+    )]
+    OtherCluster { path: String, was: String },
+    #[error("engine: {0}{advice}", advice = way_out(.0))]
+    Engine(#[from] EngineError),
+    #[error("{path}: cannot migrate, and the data is unchanged: {what}")]
+    Migration { path: String, what: String },
+    /// The data needs another binary, or is of another cluster.
+    #[error("{path}: {why}")]
+    Refused { path: String, why: String },
 }
 
-impl IdentityError {
-    /// A refusal without a variant of its own: a new variant would break exhaustive matches.
-    pub(crate) fn refused(path: &std::path::Path, why: String) -> Self {
-        let source = io::Error::new(io::ErrorKind::InvalidData, why);
-        IdentityError::Io { path: path.display().to_string(), source }
+impl FolderError {
+    pub(crate) fn refused(path: &Path, why: String) -> Self {
+        FolderError::Refused { path: path.display().to_string(), why }
+    }
+}
+
+pub(crate) fn io_error(path: &Path) -> impl Fn(io::Error) -> FolderError + '_ {
+    move |source| FolderError::Io { path: path.display().to_string(), source }
+}
+
+fn way_out(error: &EngineError) -> String {
+    match error {
+        EngineError::Corrupt { .. } => format!(". To go on, {SALVAGE}"),
+        _ => String::new(),
     }
 }

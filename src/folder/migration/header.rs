@@ -2,7 +2,9 @@
 
 use super::folder;
 use super::install::Commit;
-use crate::identity::{IdentityError, NEWEST_FORMAT, other_version};
+use crate::error::FolderError;
+use crate::identity::other_version;
+use crate::names::NEWEST_FORMAT;
 use quorate_engine::EngineError;
 use quorate_strategies::NodeId;
 use serde::Deserialize;
@@ -41,11 +43,11 @@ fn first_format() -> u32 {
 
 impl Header {
     /// None if the folder has no identity. Fails for a format that this build does not know.
-    pub fn read(data: &Path) -> Result<Option<Header>, IdentityError> {
+    pub fn read(data: &Path) -> Result<Option<Header>, FolderError> {
         Header::read_file(&data.join(IDENTITY))
     }
 
-    pub fn read_file(path: &Path) -> Result<Option<Header>, IdentityError> {
+    pub fn read_file(path: &Path) -> Result<Option<Header>, FolderError> {
         if !path.exists() {
             return Ok(None);
         }
@@ -54,7 +56,7 @@ impl Header {
         if let Ok(found) = u32::deserialize(&fields["format"])
             && found > NEWEST_FORMAT
         {
-            let other = IdentityError::OtherFormat { path: path.display().to_string(), found };
+            let other = FolderError::OtherFormat { path: path.display().to_string(), found };
             return Err(other_version(path, &fields, other));
         }
         Ok(Some(Header::deserialize(fields).unwrap_or(Header::Unreadable)))
@@ -69,7 +71,7 @@ impl Header {
 ///
 /// # Errors
 /// If the format is newer than this build, or if a migration has to finish first.
-pub fn is_first_format(data: &Path) -> Result<bool, crate::ServeError> {
+pub fn is_first_format(data: &Path) -> Result<bool, FolderError> {
     match Header::read(data)? {
         Some(Header::Committed(_)) => {
             let what = "its migration was interrupted; start the node to finish it";
@@ -84,7 +86,7 @@ pub fn is_first_format(data: &Path) -> Result<bool, crate::ServeError> {
 ///
 /// # Errors
 /// If the identity cannot be changed.
-pub fn mark_restored(data: &Path) -> Result<(), crate::ServeError> {
+pub fn mark_restored(data: &Path) -> Result<(), FolderError> {
     let node = Header::read(data)?.and_then(Header::into_node);
     let Some(Node { format: 1, id, incarnation, actor, .. }) = node else { return Ok(()) };
     let fields = json!({"id": id, "incarnation": incarnation, "actor": actor, "restored": true});

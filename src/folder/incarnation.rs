@@ -7,7 +7,7 @@
 //! Creating, renaming or starting on a folder sets its change time. So a node does not start in the
 //! second of that time. This also keeps quick restarts from counting ahead of the clock.
 
-use super::clocks::wall_us;
+use crate::clock::wall_us;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
@@ -16,12 +16,11 @@ const SECOND_US: u64 = 1_000_000;
 /// File times come from a coarse clock, which is up to one kernel tick behind.
 const TICK_US: u64 = 20_000;
 
-/// Waits for at most a second.
-pub async fn wait_until_unused(folder: &Path) {
+/// How long a node must wait before it starts on this folder: at most a second.
+pub fn until_new_incarnation(folder: &Path) -> Duration {
     let changes = [folder.metadata(), folder.symlink_metadata()].into_iter().flatten();
     let changed_us = changes.map(|it| it.ctime() * 1_000_000 + it.ctime_nsec() / 1_000).max();
-    let wait_us = wait_us(changed_us.and_then(|it| it.try_into().ok()), wall_us());
-    tokio::time::sleep(Duration::from_micros(wait_us)).await;
+    Duration::from_micros(wait_us(changed_us.and_then(|it| it.try_into().ok()), wall_us()))
 }
 
 fn wait_us(changed_us: Option<u64>, now_us: u64) -> u64 {

@@ -3,11 +3,13 @@
 //! A mark in the engine names both, and goes wherever the data is copied. Data from before the
 //! cluster had an id can only be recognised by the members' addresses.
 
-use super::ServeError;
-use super::advice::FOREIGN;
-use super::identity::{ENGINE, IdentityError, members_without_id};
+use crate::advice::FOREIGN;
+use crate::error::FolderError;
+use crate::identity::members_without_id;
+use crate::log;
+use crate::names::ENGINE;
 use bytes::Bytes;
-use quorate_config::{NodeConfig, SyncPolicy};
+use quorate_config::{EngineConfig, NodeConfig, SyncPolicy};
 use quorate_engine::{Engine, Write};
 use quorate_protocol::Settings;
 use quorate_protocol::storage::ORIGIN;
@@ -37,7 +39,7 @@ impl Origin {
 }
 
 /// Refuses data whose cluster `was` at none of the `known` addresses.
-fn check(was: &[String], known: &[String], config: &NodeConfig) -> Result<(), ServeError> {
+fn check(was: &[String], known: &[String], config: &NodeConfig) -> Result<(), FolderError> {
     let named = config.members.iter().map(|it| &it.grpc).chain(&config.moved_from);
     let is_known = named.map(ToString::to_string).chain(known.to_vec()).any(|it| was.contains(&it));
     // A cluster of one node has no replicas to harm.
@@ -45,12 +47,12 @@ fn check(was: &[String], known: &[String], config: &NodeConfig) -> Result<(), Se
     if is_known || is_alone {
         return Ok(());
     }
-    Err(ServeError::OtherCluster { path: config.data.display().to_string(), was: was.join(", ") })
+    Err(FolderError::OtherCluster { path: config.data.display().to_string(), was: was.join(", ") })
 }
 
 /// Refuses a foreign identity before anything is changed: peers would adopt its members. Gives the
 /// addresses of those that it has kept.
-pub fn check_identity(config: &NodeConfig) -> Result<Vec<String>, ServeError> {
+pub fn check_identity(config: &NodeConfig) -> Result<Vec<String>, FolderError> {
     // What cannot be read is refused later, with its own advice.
     let Ok(Some(members)) = members_without_id(&config.data) else { return Ok(Vec::new()) };
     let was: Vec<_> = members.addresses.into_iter().map(|(_, at)| at.grpc).collect();
@@ -65,20 +67,20 @@ pub fn claim(
     settings: &Settings,
     cluster_id: Option<u64>,
     kept: &[String],
-) -> Result<(), ServeError> {
+) -> Result<(), FolderError> {
     let now = Origin::new(config.id, &ClusterState::of(settings), cluster_id);
     match engine.get(&ORIGIN)?.and_then(|it| serde_json::from_slice::<Origin>(&it).ok()) {
         Some(before) if before == now => return Ok(()),
         Some(before) if before.id != now.id => {
             let path = config.data.display().to_string();
-            return Err(ServeError::OtherEngine { path, found: before.id, expected: now.id });
+            return Err(FolderError::OtherEngine { path, found: before.id, expected: now.id });
         }
         Some(before) => match before.cluster_id.zip(cluster_id) {
             Some((found, own)) if found != own => {
                 let why = format!(
                     "`{ENGINE}` holds the data of cluster {found}, not of {own}; {FOREIGN}"
                 );
-                return Err(IdentityError::refused(&config.data, why).into());
+                return Err(FolderError::refused(&config.data, why).into());
             }
             Some(_) => {}
             None => check(&before.addresses, kept, config)?,
@@ -87,7 +89,17 @@ pub fn claim(
     }
     // A full disk must not keep a node from serving reads.
     if let Err(error) = engine.commit_with(vec![now.write()], Some(SyncPolicy::Always)) {
-        tracing::warn!("cannot save whose data this is: {error}");
+        log::warn!("cannot save whose data this is: {error}");
+    }
+    Ok(())
+}
+
+/// The engine `memory` opens no folder, so it does not notice the data of another one.
+pub fn refuse_files(config: &NodeConfig) -> Result<(), FolderError> {
+    let files = config.data.join(ENGINE);
+    let has_files = files.read_dir().is_ok_and(|mut all| all.next().is_some());
+    if has_files && config.cluster.engine == EngineConfig::Memory {
+        return Err(FolderError::HasFiles { path: files.display().to_string() });
     }
     Ok(())
 }

@@ -6,9 +6,10 @@
 use super::header::{self, IDENTITY, Node};
 use super::plan::Plan;
 use super::{Migration, folder, legacy};
-use crate::ServeError;
 use crate::advice::WITHOUT_SALVAGE;
-use crate::identity::BACKUP;
+use crate::error::FolderError;
+use crate::log;
+use crate::names::BACKUP;
 use bytes::Bytes;
 use quorate_engine::{Engine, EngineError, Write};
 use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED, all_records, client_key};
@@ -35,8 +36,8 @@ impl Migration<'_> {
         plan: &Plan,
         source: &Path,
         backup: Option<Node>,
-    ) -> Result<(), ServeError> {
-        tracing::warn!("an older release has overwritten {IDENTITY}; repairing it");
+    ) -> Result<(), FolderError> {
+        log::warn!("an older release has overwritten {IDENTITY}; repairing it");
         let cluster = &self.config.cluster;
         let picker = cluster.strategies.compaction.build();
         let engine = quorate_engine::open(&cluster.engine, source, picker)?;
@@ -61,7 +62,11 @@ impl Migration<'_> {
     }
 
     /// Replaces an identity of format 1 with the backup, or with one made from the node file.
-    pub(super) fn restore_identity(&self, plan: &Plan, has_backup: bool) -> Result<(), ServeError> {
+    pub(super) fn restore_identity(
+        &self,
+        plan: &Plan,
+        has_backup: bool,
+    ) -> Result<(), FolderError> {
         let data = &self.config.data;
         if has_backup {
             folder(data).rename(BACKUP, IDENTITY)?;
@@ -102,7 +107,7 @@ impl Migration<'_> {
             for (key, value) in page {
                 let Some((record, _)) = legacy::record(&value) else { continue };
                 if let Err(misfit) = plan.check_key(&key) {
-                    tracing::warn!("not converted: key \"{}\" {misfit}", key.escape_ascii());
+                    log::warn!("not converted: key \"{}\" {misfit}", key.escape_ascii());
                     continue;
                 }
                 let stored = plan.routing.storage_key(&key);

@@ -3,8 +3,10 @@
 //! Files move one by one within `engine`, because that folder may be a link or a mount point.
 
 use super::plan::{Plan, Survey};
-use super::{Migration, folder, header, keep_backup};
-use crate::identity::ENGINE;
+use super::rollback::keep_backup;
+use super::{Migration, folder, header};
+use crate::log;
+use crate::names::ENGINE;
 use quorate_engine::{EngineError, bulk};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -41,7 +43,7 @@ impl Migration<'_> {
         survey: &Survey,
     ) -> Result<(), EngineError> {
         if plan.moves.is_some() {
-            tracing::info!("replicas will move so that they are spread over the data centres");
+            log::info!("replicas will move so that they are spread over the data centres");
         }
         let commit = Commit {
             migrates_to: plan.identity(plan.moves.as_ref()),
@@ -76,9 +78,9 @@ impl Migration<'_> {
         (self.after_step)();
         keep_backup(data);
         if commit.keeps_old {
-            tracing::warn!("the files of format 1 are kept in {}", old.display());
+            log::warn!("the files of format 1 are kept in {}", old.display());
         }
-        tracing::info!("migration finished");
+        log::info!("migration finished");
         Ok(())
     }
 
