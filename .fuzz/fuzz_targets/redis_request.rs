@@ -2,9 +2,9 @@
 
 #![no_main]
 
-// Private to the server, and independent of it.
+// Private to its crate, and independent of the rest of it.
 #[allow(dead_code)]
-#[path = "../../src/server/redis/parser.rs"]
+#[path = "../../src/redis/resp/parser.rs"]
 mod parser;
 
 use libfuzzer_sys::fuzz_target;

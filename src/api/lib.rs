@@ -45,12 +45,14 @@ pub mod recovery;
 pub mod room;
 pub mod scan;
 pub mod spread;
+mod text;
 pub mod token;
 pub mod trace;
 pub mod ttl;
 
 use bytes::Bytes;
 pub use level::{Level, UnknownLevel};
+pub use text::shortened;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Attempt, Change, Record, SetChange};
 use quorate_strategies::partitioning::TokenRange;

@@ -9,6 +9,9 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fmt;
 
+/// A slow log keeps only so much of a key. A user who may read that prefix may read the key.
+pub const KEY_BYTES: usize = 256;
+
 /// For which of its requests a client wants a [`Trace`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -4,7 +4,7 @@
 mod memory;
 mod slots;
 
-pub use memory::{Memory, ROOMS, Room, Share};
+pub use memory::{FEW_REPLIES_BYTES, Memory, ROOMS, Room, Share};
 pub use slots::{Class, Permit, Slots};
 
 use crate::calls::Calls;
@@ -70,16 +70,6 @@ pub fn tie_header(share: impl Send + 'static, header: Option<&mut HeaderValue>) 
         // Otherwise the table of HPACK would keep it.
         header.set_sensitive(true);
     }
-}
-
-/// A message may quote what a client has sent. Its ends say what is wrong and what is allowed.
-pub fn shortened(message: String) -> String {
-    const END_BYTES: usize = 512;
-    if message.len() <= 2 * END_BYTES {
-        return message;
-    }
-    let cuts = [END_BYTES, message.len() - END_BYTES].map(|at| message.floor_char_boundary(at));
-    format!("{}…{}", &message[..cuts[0]], &message[cuts[1]..])
 }
 
 impl<S> AsRef<[u8]> for Counted<S> {

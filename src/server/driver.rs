@@ -35,6 +35,7 @@ use crate::hot_keys::HotKeys;
 use crate::inbox::{Inbound, Receiver, Report, Sender};
 use crate::metrics::DriverStats;
 use crate::peers::Peers;
+use crate::redis::workers::Workers;
 use crate::shared::Shared;
 use crate::slow_log::SlowLog;
 use crate::socket::Socket;
@@ -96,7 +97,8 @@ pub struct Driver {
 #[derive(Default)]
 pub struct State {
     clients: Clients,
-    redis: crate::redis::Service,
+    redis: quorate_redis::Service,
+    workers: Workers,
     waiting: Waiting,
     reserved: reservations::Reservations,
     timers: Timers,
@@ -192,7 +194,7 @@ impl Driver {
                 let (socket, memory) = (Socket::new(stream, frames), &self.state.reserved.memory);
                 self.open_session(Session::new(socket, permit, caller, tracing, memory.clone()));
             }
-            Inbound::Redis(connection) => self.open_redis(connection),
+            Inbound::Redis { stream, session } => self.open_redis(stream, *session),
             Inbound::RedisEvicted(id) => self.state.clients.evict(id),
             Inbound::RedisWorked(ticket) => {
                 self.answer(Waiter::Redis(ticket), Reply::Read(Default::default()))
@@ -673,7 +675,7 @@ impl Driver {
         stats.bytes_by_peer = self.peers.bytes_by_peer();
         stats.sent.bytes = self.peers.sent_bytes;
         stats.sessions = self.state.clients.count(clients::Kind::Session) as u64;
-        stats.redis = self.state.redis.shared.stats.clone();
+        stats.redis = self.state.redis.stats().clone();
         stats.redis.connections = self.state.clients.count(clients::Kind::Redis) as u64;
         stats.cpu_us = crate::clocks::thread_cpu_us();
         stats.waiting = self.state.waiting.len() as u64;

@@ -1,6 +1,5 @@
 //! Shows and changes the replication factor, for HTTP, gRPC and the client library.
 
-use crate::budget::shortened;
 use crate::handle::{NodeHandle, STOPPING};
 use crate::http::{Problem, read};
 use crate::inbox::Report;
@@ -9,6 +8,7 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::State;
 use quorate_api::factor::Factor;
+use quorate_api::shortened;
 use quorate_protocol::topology::TopologyChange;
 use quorate_strategies::NodeId;
 use quorate_wire::replication_server::{Replication, ReplicationServer};

@@ -32,7 +32,7 @@ pub const STOPPING: &str = "the node is stopping";
 pub struct NodeHandle {
     pub inbox: Sender,
     pub shared: Arc<Shared>,
-    pub config: NodeConfig,
+    pub config: Arc<NodeConfig>,
     pub storage: Arc<Storage>,
     pub bodies: Budget,
     /// Large HTTP responses are made and large gRPC messages are decoded one at a time. Small ones
@@ -52,7 +52,6 @@ pub struct NodeHandle {
     asks_engine: Arc<tokio::sync::Mutex<()>>,
     pub compaction: Arc<parking_lot::Mutex<quorate_wire::CompactionReport>>,
     pub last_stats: parking_lot::Mutex<Stats>,
-    pub redis_cursors: parking_lot::Mutex<crate::redis::cursors::Cursors>,
     /// The file system of the data folder cannot read from the page cache without blocking.
     pub has_blocking_reads: bool,
 }
@@ -74,7 +73,7 @@ impl NodeHandle {
             inbox: inbox.clone(),
             shared: Arc::clone(shared),
             has_blocking_reads: has_blocking_reads(&config),
-            config,
+            config: Arc::new(config),
             storage: Arc::clone(storage),
             bodies: Budget::new(&open, Room::LargeBodies),
             large_messages: Arc::default(),
@@ -82,7 +81,6 @@ impl NodeHandle {
             asks_engine: Arc::default(),
             compaction: Arc::default(),
             last_stats: Default::default(),
-            redis_cursors: Default::default(),
             calls: Budget::new(&open, Room::Calls),
             reserve: Budget::new(&open, Room::Reserve),
             backlogs: Budget::new(&open, Room::Backlogs),

@@ -37,11 +37,14 @@ pub enum Inbound {
         tracing: Tracing,
     },
     /// A Redis client has connected.
-    Redis(Box<crate::redis::Connection>),
+    Redis {
+        stream: Stream,
+        session: Box<quorate_redis::Session>,
+    },
     /// The Redis connection with this serial number has lost its slot.
     RedisEvicted(u64),
     /// A worker has ended the program of a Redis command that needs no round.
-    RedisWorked(crate::redis::Ticket),
+    RedisWorked(quorate_redis::Ticket),
     /// A worker has ended the programs for which a round is held.
     Prepared(quorate_api::RequestId),
     /// So many sessions must end: the engine needs their file descriptors.

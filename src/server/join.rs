@@ -13,7 +13,6 @@
 use crate::Security;
 use crate::access::Remote;
 use crate::admission::check_features;
-use crate::budget::shortened;
 use crate::grpc_port::receive;
 use crate::handle::{NodeHandle, STOPPING};
 use crate::inbox::{Inbound, Report};
@@ -23,7 +22,7 @@ use parking_lot::Mutex;
 use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::factor::Factor;
 use quorate_api::guarantees::{self, Guarantees};
-use quorate_api::{Failure, Header, Message, Outcome, Reply};
+use quorate_api::{Failure, Header, Message, Outcome, Reply, shortened};
 use quorate_config::NodeConfig;
 use quorate_folder::layout::Layout;
 use quorate_protocol::Address;

@@ -1,11 +1,10 @@
 //! Lists, creates, alters and drops keyspaces, for HTTP, frames and gRPC.
 
-use crate::budget::shortened;
 use crate::handle::NodeHandle;
 use crate::inbox::Inbound;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::order::Order;
-use quorate_api::{Failure, Reply};
+use quorate_api::{Failure, Reply, shortened};
 use quorate_wire::keyspace_changes_server::KeyspaceChanges;
 use quorate_wire::keyspaces_server::Keyspaces;
 use quorate_wire::{AlterKeyspaceRequest, DropKeyspaceRequest, KeyspaceList, ListKeyspacesRequest};

@@ -93,6 +93,10 @@ mod waiting;
 pub use availability::witness;
 pub use founding::{NotFounded, init};
 pub use join::{check_location, cluster_id};
+pub use quorate_folder::{
+    ENGINE, FolderError as IdentityError, checkpoint_of, copy_identity, has_cluster,
+    holds_first_format, is_first_format, latest_purge, mark_incomplete, mark_restored, migrate,
+};
 pub use racks::missing_racks;
 pub use security::Security;
 pub use start::{ServeError, StartOptions, UnderTest, check, run};
@@ -116,10 +120,6 @@ const HTTP2_STREAMS: u32 = 128;
 /// How long a stopping node waits for the requests that it has taken.
 const DRAIN: Duration = Duration::from_secs(5);
 
-pub use quorate_folder::{
-    ENGINE, FolderError as IdentityError, checkpoint_of, copy_identity, has_cluster,
-    holds_first_format, is_first_format, latest_purge, mark_incomplete, mark_restored, migrate,
-};
 pub use quorate_protocol::internal::Age;
 pub use quorate_protocol::storage::{
     BOOTSTRAPPED, CHECKPOINT, PASSED, PURGED, STREAMED, client_key,
@@ -127,7 +127,8 @@ pub use quorate_protocol::storage::{
 
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::{keep_breaches_in, witness};
+    pub use crate::keep_breaches_in;
+    pub use crate::witness;
     pub use quorate_folder::advice::WITHOUT_SALVAGE;
     pub use quorate_folder::checkpoint::lost_writes;
     pub use quorate_folder::{

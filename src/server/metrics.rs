@@ -52,7 +52,7 @@ pub struct DriverStats {
     pub drifts: u64,
     /// Open client streams.
     pub sessions: u64,
-    pub redis: crate::redis::Stats,
+    pub redis: quorate_redis::Stats,
     /// The processor time of its thread.
     pub cpu_us: u64,
     /// Requests that have no reply yet.
@@ -240,7 +240,7 @@ fn requests(registry: &mut Registry, report: &Report) {
     );
 }
 
-fn redis(registry: &mut Registry, stats: &crate::redis::Stats) {
+fn redis(registry: &mut Registry, stats: &quorate_redis::Stats) {
     gauges(registry, [("redis_connections", "Open Redis connections", stats.connections as f64)]);
     counters(registry, [("redis_commands", "Redis commands answered", stats.commands)]);
     let errors = by("prefix", ConstCounter::new, stats.errors_by_prefix());

@@ -9,8 +9,6 @@ const ENTRIES: usize = 64;
 const PER_SECOND: u64 = 4;
 /// The node's log gets one line in this time.
 const LOGGED_US: u64 = 10_000_000;
-/// Only so much of a key is kept. A user who may read that prefix may read the key.
-pub const KEY_BYTES: usize = 256;
 
 #[derive(Default)]
 pub struct SlowLog {

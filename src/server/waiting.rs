@@ -7,11 +7,11 @@
 //! read must not join: a write may have been acknowledged in between. Where a round has
 //! no time to copy a large reply for all, the rest is read again, within the usual timeout.
 
-use crate::clients::ClientId;
 use bytes::Bytes;
 use quorate_api::trace::Step;
 use quorate_api::{Operation, Reply, Request};
 use quorate_protocol::ClientTag;
+use quorate_redis::ClientId;
 use quorate_wire::TracedReply;
 use tokio::sync::oneshot;
 use xxhash_rust::xxh3::xxh3_64;
@@ -27,7 +27,7 @@ pub enum Waiter {
     /// A client's stream, and the tag under which the client knows the request.
     Session { session: ClientId, tag: u64, is_write: bool },
     /// A Redis command.
-    Redis(crate::redis::Ticket),
+    Redis(quorate_redis::Ticket),
     /// A single call.
     Call(oneshot::Sender<TracedReply>),
     /// An operator's order.

@@ -1,12 +1,13 @@
 //! The audit log: every admin action, and a sample of the refusals.
 
 use super::Caller;
-use crate::budget::shortened;
 use crate::clocks::wall_us;
+use quorate_api::shortened;
 use quorate_wire::Ask;
 use std::fmt::{Arguments, Display};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 use tracing::field;
 
 /// In the words of the command line.

@@ -4,8 +4,8 @@
 //! can also point its own name at the node (DNS rebinding), and then only that name shows it.
 
 use super::Denied;
-use crate::budget::shortened;
 use axum::http::{HeaderMap, HeaderValue, header};
+use quorate_api::shortened;
 use quorate_config::NodeConfig;
 use std::net::{Ipv4Addr, Ipv6Addr};
 

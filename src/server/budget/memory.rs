@@ -26,7 +26,7 @@ pub const ROOMS: usize = Room::Reserve as usize + 1;
 /// A connection may hold one such part of the budget in replies.
 const REPLIES_PART: usize = 4;
 /// While its room is scarce, it may hold this many bytes.
-const FEW_REPLIES_BYTES: usize = 1 << 20;
+pub const FEW_REPLIES_BYTES: usize = 1 << 20;
 
 pub struct Memory {
     pub limit: usize,

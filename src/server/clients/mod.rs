@@ -8,33 +8,28 @@
 
 mod io_threads;
 mod pipe;
+mod redis;
 mod session;
 #[cfg(test)]
 mod tests;
 
 pub use io_threads::{IoThreads, Notice};
 pub use pipe::Pipe;
+pub use redis::RedisClient;
 pub use session::Session;
 
 use crate::budget::{Memory, Room, Share};
-use crate::redis::Connection;
 use crate::socket::Stream;
+use quorate_redis::ClientId;
 use slab::Slab;
 use std::sync::Arc;
 
 /// So many sessions keep their buffers for the next frames: up to a MiB each, which is not counted.
 const WITH_BUFFERS: usize = 128;
 
-/// Names a connection. Its place is used again after it has ended, but its serial number is not.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ClientId {
-    pub place: usize,
-    serial: u64,
-}
-
 pub enum Client {
     Session(Box<Session>),
-    Redis(Box<Connection>),
+    Redis(Box<RedisClient>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,7 +63,7 @@ impl Client {
     fn is_closing(&self) -> bool {
         match self {
             Client::Session(it) => it.is_closing(),
-            Client::Redis(it) => it.is_closing(),
+            Client::Redis(it) => it.connection.is_closing(),
         }
     }
 
@@ -76,7 +71,7 @@ impl Client {
     fn weight(&self) -> Option<usize> {
         match self {
             Client::Session(it) => Some(it.outstanding()),
-            Client::Redis(it) => it.weight(),
+            Client::Redis(it) => it.connection.weight(),
         }
     }
 }
@@ -159,7 +154,7 @@ impl Clients {
 
     /// As [`Self::session`].
     #[inline]
-    pub fn redis(&mut self, id: ClientId) -> Option<&mut Connection> {
+    pub fn redis(&mut self, id: ClientId) -> Option<&mut RedisClient> {
         if let Client::Redis(connection) = self.get(id)? { Some(connection) } else { None }
     }
 
@@ -203,7 +198,7 @@ impl Clients {
 
     fn abandon_largest_request(&mut self) -> bool {
         let all = self.open.iter_mut().filter_map(|(_, it)| match &mut it.client {
-            Client::Redis(connection) if connection.incomplete_bytes() > 0 => Some(connection),
+            Client::Redis(it) if it.connection.incomplete_bytes() > 0 => Some(&mut it.connection),
             _ => None,
         });
         all.max_by_key(|it| it.incomplete_bytes()).is_some_and(|it| it.abandon_request())
@@ -216,7 +211,9 @@ impl Clients {
             let Some(entry) = self.open.get_mut(place) else { continue };
             let (stays, resumes) = match &mut entry.client {
                 Client::Session(it) => (it.send(), it.resumes()),
-                Client::Redis(it) => (it.send(now_us), it.resumes()),
+                Client::Redis(it) => {
+                    (it.send(now_us), it.connection.resumes(self.memory.reply_bytes()))
+                }
             };
             (entry.is_dirty, entry.bytes) = (false, entry.bytes.min(entry.client.bytes()));
             if !stays {
@@ -255,7 +252,7 @@ impl Clients {
         for (_, entry) in &mut self.open {
             match &mut entry.client {
                 Client::Session(it) => it.close(),
-                Client::Redis(it) => it.close(),
+                Client::Redis(it) => it.connection.close(),
             }
         }
         self.sweep();
@@ -263,7 +260,7 @@ impl Clients {
 
     /// Closes the Redis connection whose slot went to a newer one.
     pub fn evict(&mut self, slot: u64) {
-        let has_it = |it: &Client| matches!(it, Client::Redis(it) if it.slot() == slot);
+        let has_it = |it: &Client| matches!(it, Client::Redis(it) if it.connection.slot() == slot);
         let found = self.of(Kind::Redis).find(|it| has_it(it.1)).map(|it| it.0);
         found.into_iter().for_each(|place| self.remove(place));
     }

@@ -11,7 +11,7 @@
 use super::recovery::dismissal;
 use super::{Driver, ROUND};
 use crate::ServeError;
-use crate::clients::{Client, ClientId, Kind, Notice};
+use crate::clients::{Client, Kind, Notice};
 use crate::inbox::Inbound;
 use crate::socket::{READ_BYTES, Socket, Stream};
 use mio::{Events, Poll, Token};
@@ -20,6 +20,7 @@ use quorate_api::{Header, Message};
 use quorate_protocol::Input;
 use quorate_protocol::internal::{self, Signal};
 use quorate_protocol::topology::{ClusterState, EpochState};
+use quorate_redis::ClientId;
 use quorate_strategies::NodeId;
 use quorate_wire::frame::Frame;
 use quorate_wire::hello;

@@ -1,11 +1,12 @@
 //! Connects the Redis clients to the node.
 
 use super::Driver;
-use crate::clients::{Client, ClientId, Kind};
+use crate::clients::{Client, Kind, RedisClient};
 use crate::inbox::Inbound;
-use crate::redis::{Connection, Errand, Program, Ticket};
+use crate::socket::Stream;
 use crate::waiting::Waiter;
 use quorate_api::atomic::program::Held;
+use quorate_redis::{ClientId, Errand, Program, Session, Standing, Ticket};
 use quorate_wire::TracedReply;
 use std::sync::Arc;
 
@@ -14,31 +15,38 @@ use std::sync::Arc;
 const PASSES: usize = 16;
 
 impl Driver {
-    pub(super) fn open_redis(&mut self, connection: Box<Connection>) {
+    pub(super) fn open_redis(&mut self, stream: Stream, session: Session) {
         if !self.shared.is_stopping() {
-            self.open_client(Client::Redis(connection));
-            self.state.redis.shared.stats.accepted += 1;
+            self.open_client(Client::Redis(Box::new(RedisClient::new(stream, session))));
+            self.state.redis.count_accepted();
+        }
+    }
+
+    fn standing(&self) -> Standing {
+        Standing {
+            connections: self.state.clients.count(Kind::Redis),
+            is_open: self.shared.is_open(),
         }
     }
 
     /// Gives a connection its turn. Returns whether it needs another one.
     pub(super) fn receive_redis(&mut self, id: ClientId, buffer: &mut [u8]) -> bool {
-        let open = self.state.clients.count(Kind::Redis);
-        let Some(connection) = self.state.clients.redis(id) else { return false };
-        let has_more = connection.receive(buffer);
+        let standing = self.standing();
+        let Some(client) = self.state.clients.redis(id) else { return false };
+        let arrival = client.receive(buffer, self.state.reserved.memory.reply_bytes());
         self.now = self.clocks.now();
-        let mut turn = self.state.redis.turn(id, open, &self.node, self.now);
-        let has_more = connection.take_commands(&mut turn, has_more);
+        let mut turn = self.state.redis.turn(id, standing, &self.node, self.now);
+        let has_more = client.connection.take_commands(&mut turn, arrival);
         self.state.clients.changed(id.place);
         self.submit_redis();
         has_more
     }
 
     pub(super) fn answer_redis(&mut self, ticket: Ticket, reply: TracedReply) {
-        let (id, open) = (ticket.client, self.state.clients.count(Kind::Redis));
-        let Some(connection) = self.state.clients.redis(id) else { return };
-        connection.answer(
-            &mut self.state.redis.turn(id, open, &self.node, self.now),
+        let (id, standing) = (ticket.client, self.standing());
+        let Some(client) = self.state.clients.redis(id) else { return };
+        client.connection.answer(
+            &mut self.state.redis.turn(id, standing, &self.node, self.now),
             ticket,
             reply,
         );
@@ -63,7 +71,7 @@ impl Driver {
     }
 
     fn work(&mut self, held: Held, programs: Vec<Arc<Program>>, done: Inbound) {
-        if let Some(done) = self.state.redis.workers.submit(&self.sender, (held, programs), done) {
+        if let Some(done) = self.state.workers.submit(&self.sender, (held, programs), done) {
             self.handle(done);
         }
     }

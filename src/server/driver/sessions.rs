@@ -1,11 +1,12 @@
 //! Connects the clients that speak frames to the node.
 
 use super::Driver;
-use crate::clients::{Client, ClientId, Session};
+use crate::clients::{Client, Session};
 use crate::handle::STOPPING;
 use crate::waiting::{Waiter, detach};
 use quorate_api::internal::overload::{check_age, oldest_ms};
 use quorate_api::{Failure, Reply, Request};
+use quorate_redis::ClientId;
 use quorate_wire::frame::{Frame, Kind};
 use quorate_wire::{BATCH_REQUESTS, Malformed};
 

@@ -1,10 +1,9 @@
 //! Explains a request to the client that has asked for that, and to the slow log.
 
 use super::Driver;
-use crate::slow_log::KEY_BYTES;
 use crate::waiting::{Kind, Pending, Waiter};
 use quorate_api::Reply;
-use quorate_api::trace::{Step, Trace, Tracing};
+use quorate_api::trace::{KEY_BYTES, Step, Trace, Tracing};
 use quorate_protocol::ClientTag;
 
 impl Driver {

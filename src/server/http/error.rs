@@ -9,13 +9,12 @@
 //! succeed and cannot apply it twice.
 
 use crate::access::Denied;
-use crate::budget::shortened;
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use quorate_api::trace::Replica;
 use quorate_api::ttl::BadTtl;
-use quorate_api::{Failure, Outcome, Reply, token};
+use quorate_api::{Failure, Outcome, Reply, shortened, token};
 use quorate_wire::TracedReply;
 use serde::Serialize;
 

@@ -1,7 +1,6 @@
 //! Accepts Redis connections, and hands them to the driver after their TLS handshake.
 
-use super::connection::Connection;
-use super::session::{Newcomer, Session};
+use super::host::{Newcomer, session};
 use crate::budget::Permit;
 use crate::connection::Activity;
 use crate::handle::NodeHandle;
@@ -39,9 +38,9 @@ async fn admit(
     let stream = activity.unless_evicted(opening).await?.ok()?;
     let (_watched, settled_or_closed) = oneshot::channel();
     let newcomer = Newcomer { permit, activity: Arc::clone(&activity), _watched };
-    let session = Session::new(Arc::clone(&node), &stream, newcomer);
-    let connection = Connection::new(Stream::adopt(stream).ok()?, session);
-    node.inbox.send(Inbound::Redis(Box::new(connection))).await.ok()?;
+    let session = session(Arc::clone(&node), &stream, newcomer);
+    let stream = Stream::adopt(stream).ok()?;
+    node.inbox.send(Inbound::Redis { stream, session: Box::new(session) }).await.ok()?;
     if activity.unless_evicted(settled_or_closed).await.is_none() {
         node.inbox.send(Inbound::RedisEvicted(activity.serial)).await.ok()?;
     }

@@ -3,18 +3,15 @@
 //! A program first gets a few milliseconds. If it needs more, it is computed again on a thread for
 //! such programs, so that endless loops do not delay ordinary scripts.
 
-use super::program::Program;
-use super::time_limit::Patience;
 use crate::inbox::{Inbound, Sender};
 use parking_lot::Mutex;
 use quorate_api::atomic::program::Held;
+use quorate_redis::{Patience, Program, STACK_BYTES};
 use std::io;
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
 const QUICK_THREADS: usize = 2;
-/// Lua nests at most 200 calls of its libraries, and JSON 1,000 levels.
-pub const STACK_BYTES: usize = 8 << 20;
 /// Work that has waited so long is given up.
 const STALE: Duration = Duration::from_secs(2);
 

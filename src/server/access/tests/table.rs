@@ -329,7 +329,7 @@ async fn every_redis_command_is_checked() {
     let rows = Vec::from_iter(rows.map(|(line, need)| (line.replace('K', "app-key"), need)));
     let lines = Vec::from_iter(rows.iter().map(|row| row.0.as_str()));
     let listed = BTreeSet::from_iter(lines.iter().filter_map(|it| it.split(' ').next()));
-    assert_eq!(listed, BTreeSet::from_iter(crate::redis::command_names()));
+    assert_eq!(listed, BTreeSet::from_iter(quorate_redis::command_names()));
 
     let node = Node::start().await;
     for (caller, who, most) in callers(&node) {
