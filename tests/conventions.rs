@@ -43,7 +43,7 @@ fn the_openapi_document_has_every_route_and_method() {
     let cluster = Cluster::start(1, ONE_NODE);
     let document = cluster.request(1, "GET", "/openapi.json", &[], b"").json();
     let mut routes = Routes::default();
-    routes.read(Path::new("src/server/http"));
+    routes.read(Path::new("src/server/ports/http"));
     assert!(routes.0.iter().any(|route| route == "/metrics"));
     for path in document["paths"].as_object().unwrap().keys() {
         let route = path.trim_start_matches("/v1");
@@ -53,7 +53,7 @@ fn the_openapi_document_has_every_route_and_method() {
     for route in routes.0.into_iter().filter(|route| route != "/kv/") {
         let mut paths = [format!("/v1{route}"), route.clone()].into_iter();
         let path = paths.find(|path| document["paths"][path].is_object());
-        let path = path.unwrap_or_else(|| panic!("src/server/http/openapi.yaml lacks {route}"));
+        let path = path.unwrap_or_else(|| panic!("src/server/ports/http/openapi.yaml lacks {route}"));
         let refusal = cluster.request(1, "TRACE", &path.replace("{key}", "k"), &[], b"");
         let served = refusal.header("allow").unwrap_or_else(|| panic!("{path}: {refusal:?}"));
         for method in ["GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS"] {

@@ -1,7 +1,7 @@
 //! A running node: sockets, threads and clocks around the protocol.
 //!
-//! `protocol/` is a state machine without I/O. This crate feeds it with requests and carries out
-//! its effects.
+//! The protocol is a state machine without I/O. This crate feeds it with requests and carries out
+//! its effects. `quorate-folder` knows the data folder, and `quorate-redis` the Redis commands.
 //!
 //! ```text
 //!   clients, peers ─ frames ─► sockets ─┐                     ┌─► sockets: one write per receiver
@@ -16,6 +16,27 @@
 //! HTTP, gRPC and new connections are served by tokio, on other threads. With `io_threads`, further
 //! threads make the system calls for the sockets of `clients`.
 //!
+//! # Layers
+//!
+//! Each uses only those above it in this table.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `system` | Clocks, open files, the use of memory and CPU, injected faults |
+//! | `access` | Certificates and users, and what each route, RPC and frame requires |
+//! | `budget` | How many connections there may be, and how much memory they hold |
+//! | `net` | Listeners, sockets, their buffers and the I/O threads |
+//! | `inbox` | What other threads tell the driver, and its report |
+//! | `storage` | The threads that wait for the disk |
+//! | `peers`, `clients` | The connections that the driver serves |
+//! | `node` | The running node as other threads see it: its handle and its status |
+//! | `error` | [`ServeError`] |
+//! | `driver` | The thread that owns the protocol's node |
+//! | `admin` | Orders of operators, and requests to join or found a cluster |
+//! | `metrics` | What Prometheus reads |
+//! | `ports` | HTTP, gRPC, and the admission of frames and Redis clients |
+//! | `start` | [`run`]: claims the folder, joins or seeks the cluster, starts all this, and stops it |
+//!
 //! # Invariants
 //!
 //! * Every queue is bounded, and one slow peer or client delays no other:
@@ -25,18 +46,18 @@
 //!     that, writes are `Overloaded`.
 //!   - messages to a peer by 32 MiB. What is too much is dropped and counted.
 //!   - connections and their buffers by the `budget`. Clients that hold a part of it and do nothing
-//!     lose it to others (`calls`).
+//!     lose it to others (`budget::calls`).
 //! * Every route, RPC and frame passes `access`, which refuses those that have no rule.
 //! * Without users, a node listens on loopback and serves only its own account and root, unless its
 //!   file declares the network trusted. It never serves another web page.
 //! * Heartbeats and gossip go before all other messages and are never dropped for them.
 //! * The ports are bound before anything is created on disk.
-//! * The node's new incarnation is on disk before its first message leaves (`identity`).
+//! * The node's new incarnation is on disk before its first message leaves.
 //! * A node starts only on its own data, written with the same replication, partitioning and
-//!   conflict strategy (`identity`).
+//!   conflict strategy.
 //! * The members of a new epoch are on disk before the first message of that epoch leaves.
-//! * Batches of a node with another configuration never reach the protocol (`layout`).
-//!   Nor do those of another cluster, or of a release that lacks an active feature (`admission`).
+//! * Batches of a node with another configuration never reach the protocol. Nor do those of
+//!   another cluster, or of a release that lacks an active feature (`peers::admission`).
 //! * After SIGTERM the node is not ready and takes no new requests. It answers the open ones for at
 //!   most `DRAIN`, tells its peers, ends the streams, and closes the engine.
 //!
@@ -46,80 +67,38 @@
 //! * One driver per process, so the protocol uses one core. Several would need a node per range.
 
 mod access;
-mod admission;
-mod assembly;
-mod availability;
+mod admin;
 mod budget;
-mod calls;
 mod clients;
-mod clocks;
-mod compaction;
-mod connection;
 mod driver;
-mod factor;
-mod faults;
-mod forward;
-mod founding;
-mod grpc;
-mod grpc_port;
-mod handle;
-mod hot_keys;
-mod http;
+mod error;
 mod inbox;
-mod join;
-mod keyspaces;
-mod listener;
-mod losses;
 mod metrics;
-mod older_callers;
-mod outbox;
+mod net;
+mod node;
 mod peers;
-mod process;
-mod racks;
-mod redis;
-mod security;
-mod shared;
-mod slow_log;
-mod socket;
-mod space;
+mod ports;
 mod start;
 mod storage;
-mod strategies;
-mod summary_file;
+mod system;
 #[cfg(test)]
 mod tests;
-mod waiting;
 
-pub use availability::witness;
-pub use founding::{NotFounded, init};
-pub use join::{check_location, cluster_id};
+pub use access::security::Security;
+pub use admin::founding::{NotFounded, init};
+pub use admin::members::check_location;
+pub use error::ServeError;
+pub use node::racks::missing_racks;
+pub use node::status::witness;
+pub use node::strategies::keep_breaches_in;
+pub use start::join::cluster_id;
+pub use start::{StartOptions, check, run};
+pub use system::faults::UnderTest;
+
 pub use quorate_folder::{
     ENGINE, FolderError as IdentityError, checkpoint_of, copy_identity, has_cluster,
     holds_first_format, is_first_format, latest_purge, mark_incomplete, mark_restored, migrate,
 };
-pub use racks::missing_racks;
-pub use security::Security;
-pub use start::{ServeError, StartOptions, UnderTest, check, run};
-pub use strategies::keep_breaches_in;
-
-use std::time::Duration;
-
-/// Window of a connection: so large that batches rarely wait for flow control.
-const HTTP2_WINDOW_BYTES: u32 = 8 << 20;
-
-/// Window of a call or session. The default budget has room for 2,048 of them.
-const HTTP2_STREAM_BYTES: u32 = 256 << 10;
-
-/// What a gRPC message may have beyond one largest value. Decoded it can be a hundred times as
-/// large.
-const MESSAGE_BYTES: usize = 3 << 20;
-
-/// Calls and sessions of one gRPC connection. Further ones wait in the client.
-const HTTP2_STREAMS: u32 = 128;
-
-/// How long a stopping node waits for the requests that it has taken.
-const DRAIN: Duration = Duration::from_secs(5);
-
 pub use quorate_protocol::internal::Age;
 pub use quorate_protocol::storage::{
     BOOTSTRAPPED, CHECKPOINT, PASSED, PURGED, STREAMED, client_key,
@@ -127,8 +106,7 @@ pub use quorate_protocol::storage::{
 
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::keep_breaches_in;
-    pub use crate::witness;
+    pub use crate::{keep_breaches_in, witness};
     pub use quorate_folder::advice::WITHOUT_SALVAGE;
     pub use quorate_folder::checkpoint::lost_writes;
     pub use quorate_folder::{

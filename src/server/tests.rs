@@ -1,13 +1,13 @@
 //! A node with a slow disk.
 #![allow(clippy::unwrap_used)]
 
-use crate::clocks::Clocks;
 use crate::driver::{Driver, State};
 use crate::inbox::{self, Inbound, Receiver};
+use crate::net::socket::Stream;
+use crate::node::shared::Shared;
 use crate::peers::{LinkContext, Peers};
-use crate::shared::Shared;
-use crate::socket::Stream;
 use crate::storage::{Commits, Saves, Storage};
+use crate::system::clocks::Clocks;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_api::{Failure, Operation, Reply, Request};

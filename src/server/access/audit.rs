@@ -1,7 +1,7 @@
 //! The audit log: every admin action, and a sample of the refusals.
 
 use super::Caller;
-use crate::clocks::wall_us;
+use crate::system::clocks::wall_us;
 use quorate_api::shortened;
 use quorate_wire::Ask;
 use std::fmt::{Arguments, Display};

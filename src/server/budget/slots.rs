@@ -5,10 +5,10 @@
 //! its first authorized request, and settled connections cannot fill the budget. Probes never
 //! settle and peers leave the budget, so both get in however many clients there are.
 
+use super::Activity;
 use crate::access::Denied;
-use crate::clocks::Clocks;
-use crate::connection::Activity;
-use crate::listener::{file_limit, note_refusal};
+use crate::system::clocks::Clocks;
+use crate::system::files::file_limit;
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -207,6 +207,15 @@ impl Permit {
 impl Drop for Permit {
     fn drop(&mut self) {
         self.open.lock().remove(self.serial);
+    }
+}
+
+/// Logs ever fewer of the refused connections.
+pub fn note_refusal(error: &dyn std::fmt::Display) {
+    static REFUSED: AtomicU64 = AtomicU64::new(0);
+    let in_all = REFUSED.fetch_add(1, Relaxed) + 1;
+    if in_all.is_power_of_two() {
+        tracing::warn!(in_all, "refused a connection: {error}");
     }
 }
 

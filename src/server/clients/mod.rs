@@ -6,20 +6,18 @@
 //!   io_threads: K   socket ◄─► I/O thread ◄─► a pipe ◄─► driver
 //! ```
 
-mod io_threads;
-mod pipe;
 mod redis;
 mod session;
 #[cfg(test)]
 mod tests;
+pub mod waiting;
 
-pub use io_threads::{IoThreads, Notice};
-pub use pipe::Pipe;
 pub use redis::RedisClient;
 pub use session::Session;
 
 use crate::budget::{Memory, Room, Share};
-use crate::socket::Stream;
+use crate::net::io_threads::IoThreads;
+use crate::net::socket::Stream;
 use quorate_redis::ClientId;
 use slab::Slab;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! The socket of a Redis client.
 
-use crate::socket::Stream;
+use crate::net::socket::Stream;
 use quorate_redis::{Arrival, Connection, Session};
 use std::io;
 

@@ -2,8 +2,8 @@
 
 use crate::access::Caller;
 use crate::budget::{Memory, Permit, Room};
-use crate::outbox::Outbox;
-use crate::socket::{Socket, Stream};
+use crate::net::outbox::Outbox;
+use crate::net::socket::{Socket, Stream};
 use quorate_api::internal::overload::check_share;
 use quorate_api::trace::Tracing;
 use quorate_api::{Failure, Reply, Request};

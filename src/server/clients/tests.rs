@@ -5,8 +5,9 @@ use super::session::{ARRIVING_US, UNREAD_FRAMES};
 use super::*;
 use crate::access::Caller;
 use crate::budget::Permit;
-use crate::clocks::Clocks;
-use crate::socket::{READ_BYTES, Socket};
+use crate::net::io_threads::Notice;
+use crate::net::socket::{READ_BYTES, Socket};
+use crate::system::clocks::Clocks;
 use mio::net::UnixStream;
 use quorate_api::atomic::{Report, Status};
 use quorate_api::trace::Tracing;
@@ -31,7 +32,7 @@ struct Bench {
 impl Bench {
     fn new(threads: usize) -> Bench {
         let (poll, sender, receiver) = crate::inbox::channel().unwrap();
-        let started = IoThreads::start(threads, Clocks::start(), &sender).unwrap();
+        let started = IoThreads::start(threads, Clocks::start(), sender.nudge()).unwrap();
         let clients = Clients::new(Memory::new(16).into(), started);
         let (resumed, readable) = Default::default();
         Bench { clients, resumed, readable, has_threads: threads > 0, _inbox: (poll, receiver) }

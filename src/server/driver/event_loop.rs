@@ -10,10 +10,11 @@
 
 use super::recovery::dismissal;
 use super::{Driver, ROUND};
-use crate::ServeError;
-use crate::clients::{Client, Kind, Notice};
+use crate::clients::{Client, Kind};
+use crate::error::ServeError;
 use crate::inbox::Inbound;
-use crate::socket::{READ_BYTES, Socket, Stream};
+use crate::net::io_threads::Notice;
+use crate::net::socket::{READ_BYTES, Socket, Stream};
 use mio::{Events, Poll, Token};
 use quorate_api::internal::overload::ROUND_US;
 use quorate_api::{Header, Message};

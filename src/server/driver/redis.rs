@@ -1,10 +1,10 @@
 //! Connects the Redis clients to the node.
 
 use super::Driver;
+use crate::clients::waiting::Waiter;
 use crate::clients::{Client, Kind, RedisClient};
 use crate::inbox::Inbound;
-use crate::socket::Stream;
-use crate::waiting::Waiter;
+use crate::net::socket::Stream;
 use quorate_api::atomic::program::Held;
 use quorate_redis::{ClientId, Errand, Program, Session, Standing, Ticket};
 use quorate_wire::TracedReply;

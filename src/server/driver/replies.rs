@@ -1,7 +1,8 @@
 //! Hands a reply of the node to all who wait for it.
 
 use super::Driver;
-use crate::waiting::{Kind, Pending, Waiter};
+use crate::clients::waiting::{Pending, Waiter};
+use crate::inbox::Kind;
 use quorate_api::trace::Trace;
 use quorate_api::{Failure, Reply, Request};
 use quorate_protocol::ClientTag;

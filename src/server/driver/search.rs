@@ -3,10 +3,11 @@
 //! Its protocol node is that of the file, and serves only to describe it. That node takes no step
 //! and has no link. When the search ends, another one is built in its place.
 
+use super::assembly::{self, Data};
 use super::{Driver, State};
-use crate::ServeError;
-use crate::assembly::{self, Data};
-use crate::founding::Sighting;
+use crate::error::ServeError;
+use crate::inbox::Sighting;
+use crate::node::shared::SEEKING;
 use quorate_api::Header;
 use quorate_api::cluster::Hello;
 use quorate_config::NodeConfig;
@@ -14,9 +15,6 @@ use quorate_folder::origin;
 use quorate_protocol::founding::{Seeker, Start, Wait};
 use quorate_protocol::{Input, Settings};
 use std::io;
-
-pub const SEEKING: &str = "this node has an empty folder, and has not found or founded its \
-                           cluster yet; see `quorate status`";
 
 pub struct Search {
     seeker: Seeker,

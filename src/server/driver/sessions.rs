@@ -1,9 +1,9 @@
 //! Connects the clients that speak frames to the node.
 
 use super::Driver;
+use crate::clients::waiting::{Waiter, detach};
 use crate::clients::{Client, Session};
-use crate::handle::STOPPING;
-use crate::waiting::{Waiter, detach};
+use crate::node::handle::STOPPING;
 use quorate_api::internal::overload::{check_age, oldest_ms};
 use quorate_api::{Failure, Reply, Request};
 use quorate_redis::ClientId;

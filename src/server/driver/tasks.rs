@@ -17,7 +17,7 @@ impl Driver {
                 Task::Block(job) => self.begin_block_job(job),
                 Task::KeepFence => self.keep_fence(),
                 Task::KeepAdmission => self.keep_admission(),
-                Task::ReportSummary => crate::summary_file::warn_of_rebuild(),
+                Task::ReportSummary => super::summary_file::warn_of_rebuild(),
             }
         }
     }

@@ -1,7 +1,8 @@
 //! Explains a request to the client that has asked for that, and to the slow log.
 
 use super::Driver;
-use crate::waiting::{Kind, Pending, Waiter};
+use crate::clients::waiting::{Pending, Waiter};
+use crate::inbox::Kind;
 use quorate_api::Reply;
 use quorate_api::trace::{KEY_BYTES, Step, Trace, Tracing};
 use quorate_protocol::ClientTag;

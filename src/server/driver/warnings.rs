@@ -1,7 +1,7 @@
 //! Where the node file no longer suits what the cluster has become.
 
 use super::Driver;
-use crate::racks::missing_racks;
+use crate::node::racks::missing_racks;
 use quorate_api::guarantees;
 use quorate_folder::layout::{Layout, fingerprint};
 

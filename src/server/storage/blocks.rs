@@ -2,8 +2,8 @@
 
 use super::scanner::{lower_priority, rest};
 use super::{Queue, Storage};
-use crate::clocks::thread_cpu_us;
 use crate::inbox::{Inbound, Sender};
+use crate::system::clocks::thread_cpu_us;
 use parking_lot::Mutex;
 use quorate_protocol::internal::{BlockJob, BlockSizes};
 use std::collections::VecDeque;

@@ -2,8 +2,8 @@
 //! also limits the job's work on the event loop, on the disk and on its peers.
 
 use super::{Range, Storage};
-use crate::clocks::thread_cpu_us;
 use crate::inbox::{Inbound, Sender};
+use crate::system::clocks::thread_cpu_us;
 use quorate_protocol::Ticket;
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! Tells whether a thread waits for a disk that hangs.
 
-use crate::clocks::Clocks;
+use crate::system::clocks::Clocks;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 const HANGS_US: u64 = 5_000_000;

@@ -1,7 +1,7 @@
 //! Makes a call over each API, and classifies the answer.
 
 use super::Node;
-use crate::grpc_port::receive;
+use crate::net::ask::receive;
 use http_body_util::BodyExt;
 use quorate_api::factor::Factor;
 use quorate_api::order::Order;
@@ -223,7 +223,7 @@ impl Node {
         if let Some(known) = all.iter().find(|it| it.0 == *who && it.1 == address) {
             return Ok(known.2.clone());
         }
-        let new = crate::join::channel(&connector(who), &address, LIMIT).await;
+        let new = crate::net::ask::channel(&connector(who), &address, LIMIT).await;
         let new = new.or(Err(Outcome::Disconnected))?;
         all.push((who.clone(), address, new.clone()));
         Ok(new)

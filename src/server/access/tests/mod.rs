@@ -5,7 +5,7 @@ mod calls;
 mod table;
 
 use super::*;
-use crate::UnderTest;
+use crate::system::faults::UnderTest;
 use calls::Outcome;
 use quorate_config::NodeConfig;
 use quorate_platform::ReservedPort;
@@ -68,8 +68,9 @@ impl Node {
         let (security, stop) = (Security::load(&config).unwrap(), CancellationToken::new());
         let test = UnderTest { first_start: true, allow_faults: true, ..UnderTest::default() };
         let run = (config.clone(), Arc::clone(&security), Box::pin(stop.clone().cancelled_owned()));
-        let thread =
-            Some(std::thread::spawn(move || crate::run(run.0, test.into(), run.1, run.2).unwrap()));
+        let thread = Some(std::thread::spawn(move || {
+            crate::start::run(run.0, test.into(), run.1, run.2).unwrap()
+        }));
         let node = Node {
             config,
             authority,

@@ -4,7 +4,7 @@
 use super::calls::{Call, Outcome, Who, request};
 use super::{Node, users};
 use crate::access::rules::ROUTES;
-use crate::handle::NodeHandle;
+use crate::node::handle::NodeHandle;
 use Need::*;
 use prost::Message;
 use quorate_api::Operation;
@@ -221,7 +221,7 @@ async fn served(node: &Node) -> BTreeSet<String> {
         memory,
     );
     // axum lists its paths only in its debug output, and their methods in a 405 response.
-    let router = format!("{:?}", crate::http::router(Arc::new(handle)));
+    let router = format!("{:?}", crate::ports::http::router(Arc::new(handle)));
     storage.stop();
     let routes = router.split_once("fallback_router").unwrap().0;
     let mut all = BTreeSet::from_iter(ROUTES.iter().map(|it| format!("{} {}", it.0, it.1)));

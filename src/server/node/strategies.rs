@@ -1,0 +1,73 @@
+//! What a node does about its strategies: it shows their metrics, and reports their breaches in the
+//! log, in its status, and to the experiment that has started it.
+
+use quorate_config::NodeConfig;
+use quorate_strategies::internal::{AnyChoice, Breach, Scope, is_waiting, on_breach};
+use serde::{Deserialize, Serialize};
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+use std::time::Duration;
+
+const REFRESH: Duration = Duration::from_millis(100);
+
+/// Where this process keeps its [`BreachFile`]. The lock keeps two threads from writing at once.
+static FILE: OnceLock<parking_lot::Mutex<PathBuf>> = OnceLock::new();
+
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct BreachFile {
+    breaches: Vec<Breach>,
+    /// A call takes long, and may turn out to hang.
+    is_waiting: bool,
+}
+
+impl BreachFile {
+    fn now() -> BreachFile {
+        BreachFile { breaches: Scope::of_process().breaches(), is_waiting: is_waiting() }
+    }
+}
+
+fn write_file() {
+    let Some(path) = FILE.get().map(parking_lot::Mutex::lock) else { return };
+    let (text, partial) = (serde_json::json!(BreachFile::now()), path.with_extension("partial"));
+    let written = std::fs::write(&partial, text.to_string());
+    if let Err(error) = written.and_then(|()| std::fs::rename(&partial, &*path)) {
+        tracing::error!("cannot write {}: {error}", path.display());
+    }
+}
+
+/// Keeps the breaches of this process in a file in `dir`. A node that has ended or hangs cannot be
+/// asked for them.
+///
+/// # Errors
+/// If the folder or a thread cannot be created.
+pub fn keep_breaches_in(dir: &Path) -> std::io::Result<()> {
+    std::fs::create_dir_all(dir)?;
+    let _ = FILE.set(dir.join(format!("{}.json", std::process::id())).into());
+    let refresh = || {
+        let mut written = BreachFile::default();
+        loop {
+            std::thread::sleep(REFRESH);
+            let now = BreachFile::now();
+            if now != written {
+                write_file();
+                written = now;
+            }
+        }
+    };
+    std::thread::Builder::new().name("breaches".into()).spawn(refresh).map(drop)
+}
+
+/// Declares the metrics of a node's strategies, and reports each new breach at once.
+pub fn watch(config: &NodeConfig) {
+    on_breach(|_, breach| {
+        tracing::error!("{breach}");
+        write_file();
+    });
+    let chosen = config.cluster.chosen_strategies();
+    chosen.iter().map(AnyChoice::metrics).for_each(|it| Scope::of_process().declare(it));
+}
+
+/// For `quorate status`.
+pub fn warnings() -> impl Iterator<Item = String> {
+    Scope::of_process().breaches().into_iter().map(|it| it.to_string())
+}
