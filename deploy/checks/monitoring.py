@@ -6,7 +6,7 @@ from urllib.parse import urlencode
 
 from common import DEPLOY, QUORATE, SCRATCH, background, fetch, refusal, until
 
-# Released names. Each has a successor in seconds.
+# The laboratory reads these. Each has a twin in seconds.
 OLD_NAMES = {"quorate_engine_slowed_us_total", "quorate_engine_stalled_us_total"}
 VARIABLES = {"$job": "quorate", "$instance": ".*", "$__rate_interval": "1m"}
 

@@ -87,9 +87,9 @@ fn data_without_an_id_needs_moved_from_at_other_addresses() {
 }
 
 #[test]
-fn the_refusal_reasons_of_every_release_are_exported() {
+fn refusal_reasons_are_exported_before_any_refusal() {
     let cluster = Cluster::start(1, "replication: {n: 1}");
-    for reason in ["other_epoch", "stale_epoch", "clock_ahead"] {
+    for reason in ["other_epoch", "clock_ahead"] {
         let name = format!("quorate_replica_refusals_total{{reason=\"{reason}\"}}");
         assert_eq!(metric(&cluster, 1, &name), 0);
     }

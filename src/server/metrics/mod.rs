@@ -226,7 +226,6 @@ fn replication(registry: &mut Registry, report: &Report) {
     registry.register("behind_seconds", about, by("peer", ConstGauge::new, behind));
     let refusals = [
         ("other_epoch", of.refused_other_epoch),
-        ("stale_epoch", of.refused_other_epoch),
         ("clock_ahead", of.clock_drift_dropped),
         ("other_ballot", of.refused_ballot),
         ("not_owner", of.refused_not_owner),
@@ -235,7 +234,7 @@ fn replication(registry: &mut Registry, report: &Report) {
         ("storage", of.refused_storage),
         ("resolver", of.refused_resolver),
     ];
-    let about = "Requests that this replica refused, by reason (stale_epoch repeats other_epoch)";
+    let about = "Requests that this replica refused, by reason";
     registry.register("replica_refusals", about, by("reason", ConstCounter::new, refusals));
     let about = "How long after the reply the remaining replicas acknowledged a write";
     registry.register("replica_lag_seconds", about, Buckets::of_durations(&of.lag));
@@ -310,8 +309,9 @@ fn engine(registry: &mut Registry, of: &Stats) {
             ("engine_moved_bytes", "Bytes moved to a level without a rewrite", of.moved_bytes),
             ("engine_cache_hits", "Records and blocks found in the cache", of.cache_hits),
             ("engine_cache_misses", "Blocks read from files", of.cache_misses),
-            ("engine_slowed_us", "Deprecated: commit delay in microseconds", of.slowed_us),
-            ("engine_stalled_us", "Deprecated: commit stalls in microseconds", of.stalled_us),
+            // The laboratory reads these two. Dashboards have their twins in seconds.
+            ("engine_slowed_us", "Commit delay in microseconds", of.slowed_us),
+            ("engine_stalled_us", "Commit stalls in microseconds", of.stalled_us),
             ("engine_bloom_negatives", "Tables that a filter ruled out", of.bloom_negatives),
             ("engine_bloom_false_positives", false_positives, of.bloom_false_positives),
         ],
