@@ -21,13 +21,14 @@ mod facade;
 pub mod internal;
 
 pub use bytes::Bytes;
-pub use facade::{experiment, sim};
+pub use facade::sim;
 pub use quorate_api as message;
 pub use quorate_api::{atomic, factor, keyspace, token, ttl};
 pub use quorate_checks as checker;
 pub use quorate_client as client;
 pub use quorate_config as config;
 pub use quorate_engine as engine;
+pub use quorate_laboratory as experiment;
 pub use quorate_laws as laws;
 pub use quorate_protocol as node;
 pub use quorate_report as report;

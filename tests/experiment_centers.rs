@@ -1,9 +1,7 @@
 //! Experiments with named data centres, in virtual time.
 
 use crate::experiment_simulation::{measure, trials};
-use quorate_laboratory::internal::{plan_experiment, read_experiment};
-use quorate_laboratory::matrix::plan;
-use quorate_laboratory::parse::Source;
+use quorate_laboratory::{Source, plan_experiment, read_experiment};
 
 const TWO: &str = "\
 name: x
@@ -53,7 +51,9 @@ fn a_refusal_names_the_data_centres() {
         ("60ms", "soon", "a duration"),
     ] {
         let source = Source { file: "x.yaml".to_string(), text: TWO.replace(right, wrong) };
-        let error = plan(&source, source.parse(&[]).unwrap(), &[]).unwrap_err().to_string();
+        let error = plan_experiment(&source, read_experiment(&source, &[]).unwrap(), &[])
+            .unwrap_err()
+            .to_string();
         assert!(error.contains(said), "{error}");
     }
 }

@@ -2,9 +2,7 @@
 
 use crate::common::experiment::{experiment, stderr};
 use crate::experiment_simulation::{measure, planned, trials};
-use quorate_laboratory::matrix::plan;
-use quorate_laboratory::parse::Source;
-use quorate_laboratory::spec::Backend;
+use quorate_laboratory::{Backend, Source, plan_experiment, read_experiment};
 use quorate_report::trial::Trial;
 
 const HEAD: &str = "name: x\nquestion: Why?\nretry_disturbed: 0\n";
@@ -156,7 +154,9 @@ fn what_cannot_be_measured_is_refused() {
         (open, "answer: {lowest: moved_share}", "with `join` or `leave`"),
     ] {
         let source = Source { file: "x.yaml".into(), text: format!("{HEAD}{load}\n{yaml}") };
-        let error = source.parse(&[]).and_then(|spec| plan(&source, spec, &[])).unwrap_err();
+        let error = read_experiment(&source, &[])
+            .and_then(|spec| plan_experiment(&source, spec, &[]))
+            .unwrap_err();
         assert!(error.to_string().contains(message), "{yaml}: {error}");
     }
 }

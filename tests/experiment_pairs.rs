@@ -2,8 +2,7 @@
 
 use crate::experiment_answers::Folder;
 use crate::experiment_simulation::{planned, trials};
-use quorate_laboratory::internal::{plan_experiment, read_experiment};
-use quorate_laboratory::parse::Source;
+use quorate_laboratory::{Source, plan_experiment, read_experiment};
 use quorate_report::internal::read_record;
 use quorate_report::trial::Trial;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,17 +1,15 @@
 //! Experiments in virtual time: what is measured can be computed, and equal seeds give equal
 //! trials.
 
-use quorate_laboratory::matrix::{Plan, plan};
-use quorate_laboratory::parse::Source;
-use quorate_laboratory::run::interrupt::Interrupt;
-use quorate_laboratory::simulation::{self, Bench};
+use quorate_laboratory::simulation::{self, Bench, Done, Ending};
+use quorate_laboratory::{Backend, Interrupt, Plan, Source, plan_experiment, read_experiment};
 use quorate_report::trial::{OperationResult, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
 pub fn planned(text: &str) -> Plan {
     let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-    plan(&source, source.parse(&[]).unwrap(), &[]).unwrap()
+    plan_experiment(&source, read_experiment(&source, &[]).unwrap(), &[]).unwrap().0
 }
 
 /// All trials of an experiment.
@@ -21,12 +19,14 @@ pub fn trials(text: &str) -> Vec<Trial> {
     let named: Vec<_> =
         plan.trials.iter().enumerate().map(|(at, one)| (format!("{:03}", at + 1), one)).collect();
     let mut trials = Vec::new();
-    let keep = |place: usize, trial| {
+    let keep = |place: usize, ending: Ending| {
         assert_eq!(place, trials.len(), "in the order of the plan");
-        trials.push(trial);
+        trials.push(ending.unwrap().trial);
         Ok(())
     };
-    assert!(simulation::run(&Bench::new(&plan.spec, &interrupt), &named, keep).unwrap());
+    let bench = Bench { phases: plan.spec.phases_on(Backend::Simulation), interrupt: &interrupt };
+    let done = Vec::from_iter(named.iter().map(|_| Done::default()));
+    assert!(simulation::run(&bench, &named, &done, &|_| false, keep).unwrap());
     assert_eq!(trials.len(), plan.trials.len());
     trials
 }

@@ -1,12 +1,9 @@
 //! Every bad experiment is one message with place and what is allowed; every good one is a plan.
 
-use quorate_laboratory::error::SpecError;
-use quorate_laboratory::faults::ranges::KeyRanges;
-use quorate_laboratory::matrix::{Plan, plan, plan_with_warnings};
-use quorate_laboratory::parse::Source;
-use quorate_laboratory::run::expected;
-use quorate_laboratory::run::provenance::durability_of;
-use quorate_laboratory::target::promises;
+use quorate_laboratory::{
+    KeyRanges, Plan, Source, SpecError, durability_of, expected, plan_experiment, promises,
+    read_experiment,
+};
 use quorate_report::answer::same_choice;
 use quorate_report::trial::Mode;
 use quorate_workloads::Workload;
@@ -24,7 +21,7 @@ load: {mode: open, rate: 100}
 fn planned(text: &str, settings: &[&str], only: &[&str]) -> Result<Plan, SpecError> {
     let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
     let owned = |all: &[&str]| all.iter().map(|one| one.to_string()).collect::<Vec<_>>();
-    plan(&source, source.parse(&owned(settings))?, &owned(only))
+    Ok(plan_experiment(&source, read_experiment(&source, &owned(settings))?, &owned(only))?.0)
 }
 
 fn refused(text: &str) -> String {
@@ -52,7 +49,8 @@ fn check(cases: &[(&str, &str)]) {
 /// The warning about a flaw, which is an error once the file asks for a verdict.
 fn doubted(text: &str) -> String {
     let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-    let (_, warnings) = plan_with_warnings(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+    let (_, warnings) =
+        plan_experiment(&source, read_experiment(&source, &[]).unwrap(), &[]).unwrap();
     assert_eq!(refused(&format!("{text}expect: failed < 1%\n")), warnings[0].to_string());
     warnings[0].to_string()
 }
@@ -642,7 +640,8 @@ fn a_written_specification_needs_no_file_and_no_filter() {
     ] {
         let source = Source { file: file.clone(), text: with(lines) };
         let only = ["workload=mine".to_string(), "quorum=2,2".to_string()];
-        let first = plan(&source, source.parse(&[]).unwrap(), &only).unwrap();
+        let first =
+            plan_experiment(&source, read_experiment(&source, &[]).unwrap(), &only).unwrap().0;
         assert_eq!((first.trials.len(), first.trials[0].workload.field_count), (1, 3));
         let again = planned(&serde_yaml::to_string(&first.spec).unwrap(), &[], &[]).unwrap();
         assert_eq!(trials(&first), trials(&again), "{lines}");
@@ -794,10 +793,9 @@ fn every_experiment_of_the_repository_is_valid_and_says_what_it_asks() {
             continue;
         }
         let source = Source::read(&path).unwrap();
-        let experiment = source.parse_experiment(&[]).unwrap();
+        let experiment = read_experiment(&source, &[]).unwrap();
         let (plan, warnings) =
-            quorate_laboratory::matrix::plan_experiment(&source, experiment, &[])
-                .unwrap_or_else(|error| panic!("{error}"));
+            plan_experiment(&source, experiment, &[]).unwrap_or_else(|error| panic!("{error}"));
         assert!(warnings.is_empty(), "{warnings:?}");
         assert!(source.text.starts_with("# Question: "), "{}", path.display());
         assert!(source.text.contains("\n# Expected: "), "{}", path.display());
@@ -1117,8 +1115,8 @@ fn an_axis_that_a_store_ignores_is_refused() {
 fn a_fixed_read_repair_or_handoff_is_followed_or_refused() {
     let refusal = |settings: &str, stores: &str| {
         let source = Source { file: "x.yaml".into(), text: with(&format!("{settings}\n{stores}")) };
-        let experiment = source.parse_experiment(&[]).unwrap();
-        let plan = quorate_laboratory::matrix::plan_experiment(&source, experiment, &[]);
+        let experiment = read_experiment(&source, &[]).unwrap();
+        let plan = plan_experiment(&source, experiment, &[]);
         plan.err().map(|it| it.to_string()).unwrap_or_default()
     };
     let read_repair = |mode| format!("cluster: {{replication: {{read_repair: {mode}}}}}");
@@ -1164,7 +1162,7 @@ fn the_keys_of_each_store_fall_into_its_own_ranges() {
     let targets = "matrix: {target: [quorate, http, redis_cluster, redis, etcd]}";
     let plan = planned(&with(&format!("cluster: {{replication: {{n: 1}}}}\n{targets}")), &[], &[]);
     let count = |planned| {
-        let mut ranges = KeyRanges::of(planned);
+        let mut ranges = KeyRanges::new(planned);
         (0..100).map(|record| ranges.number(record) + 1).max().unwrap()
     };
     assert_eq!(plan.unwrap().trials.iter().map(count).collect::<Vec<_>>(), [3, 3, 3, 1, 1]);

@@ -7,7 +7,7 @@ use crate::call::{Instance, LOADER, raised};
 use crate::metric::Recorder;
 use crate::{compaction, conflict, detection, monitor, partitioning, retry, selection, threads};
 use pyo3::prelude::*;
-use quorate_laboratory::internal::python::PythonFile;
+use quorate_laboratory::python::PythonFile;
 use quorate_strategies::compaction::{JOB_METRICS, Picker};
 use quorate_strategies::conflict::Resolver;
 use quorate_strategies::detection::Detector;

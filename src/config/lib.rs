@@ -240,7 +240,6 @@ pub struct Replication {
     /// [`Replication::set_factor`].
     pub data_centers: BTreeMap<String, usize>,
     /// The factor for which ranges are moving. Only a running node sets it.
-    #[doc(hidden)]
     pub next_factor: Option<Factor>,
     /// Default read consistency level (R): `one`, `two`, `quorum`, `all` or a number of replicas.
     pub r: Level,

@@ -87,7 +87,6 @@ impl Limits {
     }
 
     /// The size of an internal queue that holds `most` bytes if memory is plentiful.
-    #[doc(hidden)]
     #[inline]
     pub fn queue_bytes(&self, most: usize) -> usize {
         most.min(self.buffer_mib.saturating_mul(1 << 18))

@@ -10,7 +10,6 @@ use std::path::{Path, PathBuf};
 /// PEM files, relative to the node's file. `{id}` in a path stands for the node's id.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Tls {
     /// The CA certificates that sign those of nodes and users: a file, or a folder with files
     /// `*.ca.crt`.
@@ -26,7 +25,6 @@ pub struct Tls {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum TlsMode {
     /// Accept TLS and plaintext; connect to peers in plaintext.
     Allow,

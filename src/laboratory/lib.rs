@@ -14,7 +14,8 @@
 //!   runner      the loop: next trial, backend, record
 //! ```
 //!
-//! The layers are private. The public modules are the paths of earlier releases, in `released.rs`.
+//! The layers are private. [`read_experiment`] makes an [`Experiment`] of a file,
+//! [`plan_experiment`] a [`Plan`] of that, and [`run()`] the results.
 //!
 //! An experiment reaches the nodes as any user does, through the client and over HTTP. The nodes do
 //! not know that they are measured. They are told of their first start, which saves them a wait.
@@ -33,7 +34,7 @@
 //!
 //! # Caveats: what is left out, and what it would take
 //!
-//! * Without [`hosts`], all nodes run on this machine and share its cores with the load.
+//! * Without `hosts`, all nodes run on this machine and share its cores with the load.
 //! * Network faults act between a node's queue and its socket. The kernel's TCP sees none of them,
 //!   and clients reach every node.
 //! * With `fresh: when_needed` a trial inherits the data and the memory of earlier ones.
@@ -45,30 +46,70 @@ mod common;
 mod generator;
 mod injection;
 mod plan;
-mod released;
 mod runner;
 mod settings;
 mod stores;
 
-pub use released::{
-    agent, axes, capacity, cluster, error, extras, faults, hosts, load, matrix, offer, parse, run,
-    simulation, spec, target,
-};
+pub use analysis::ranges::KeyRanges;
+pub use backend::capacity::check as check_capacity;
+pub use backend::estimate::expected;
+pub use backend::hosts::agent::{Job, identity as agent_identity, serve as serve_agent};
+pub use backend::hosts::sweep;
+pub use backend::simulation;
+pub use common::build::Build;
+pub use common::error::{Error, SpecError};
+pub use common::interrupt::{ENDED_BY_SIGINT, Interrupt};
+pub use common::{program, python};
+pub use plan::matrix::plan_experiment;
+pub use plan::reach::{Reach, reach};
+pub use plan::{Plan, Planned};
+pub use runner::Options;
+pub use runner::laws::{allow_own_processes, check as check_laws, check_here as check_laws_here};
+pub use runner::listing::listing;
+pub use settings::parse::{Source, read_experiment};
+pub use settings::python::Paths as PythonPaths;
+pub use settings::spec::{Backend, Experiment, Phases};
+pub use settings::target::Targets;
+pub use stores::promises::{durability_of, promises};
 
-/// What the command line uses. It is not part of the public API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::analysis::ranges::KeyRanges;
     pub use crate::backend::capacity::check as check_capacity;
+    pub use crate::backend::estimate::expected;
+    pub use crate::backend::hosts::agent::{Job, identity as agent_identity, serve as serve_agent};
+    pub use crate::backend::hosts::sweep;
+    pub use crate::backend::simulation;
+    pub use crate::common::build::Build;
+    pub use crate::common::error::{Error, SpecError};
+    pub use crate::common::interrupt::{ENDED_BY_SIGINT, Interrupt};
     pub use crate::common::{program, python};
-    pub use crate::plan::Plan;
     pub use crate::plan::matrix::plan_experiment;
     pub use crate::plan::reach::{Reach, reach};
+    pub use crate::plan::{Plan, Planned};
+    pub use crate::runner::Options;
     pub use crate::runner::laws::{
         allow_own_processes, check as check_laws, check_here as check_laws_here,
     };
     pub use crate::runner::listing::listing;
     pub use crate::runner::run;
-    pub use crate::settings::extras::Experiment;
-    pub use crate::settings::parse::read_experiment;
+    pub use crate::settings::parse::{Source, read_experiment};
     pub use crate::settings::python::Paths as PythonPaths;
+    pub use crate::settings::spec::{Backend, Experiment, Phases};
+    pub use crate::settings::target::Targets;
+    pub use crate::stores::promises::{durability_of, promises};
+}
+#[doc(hidden)]
+pub mod run {
+    pub use crate::internal as interrupt;
+    pub use crate::internal as provenance;
+    pub use crate::runner::Options;
+}
+#[doc(hidden)]
+pub use {
+    internal as error, internal as hosts, internal as parse, internal as spec, internal as target,
+};
+#[doc(hidden)]
+pub mod agent {
+    pub use crate::backend::hosts::agent::{Job, identity, serve};
 }

@@ -20,17 +20,19 @@
 //! others: types, limits, names to choose from, and alternatives.
 
 mod check;
-mod extended;
 mod fields;
 #[doc(hidden)]
-pub mod internal;
+pub mod internal {
+    pub use crate::limit::*;
+}
+mod limit;
 mod near;
 pub mod text;
 pub mod yaml;
 
 pub use check::{OutOfRange, allowed, check, check_as, check_value};
-pub use extended::Extended;
 pub use fields::{Field, fields};
+pub use limit::{FILE_BYTES, read_at_most, too_large};
 pub use near::{nearest, unknown};
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};

@@ -4,7 +4,7 @@
 //! its lines end with a line feed. Invalid bytes are an error: replacing them would make different
 //! keys or values equal.
 
-use crate::internal::{FILE_BYTES, too_large};
+use crate::limit::{FILE_BYTES, too_large};
 use encoding_rs::{Decoder, DecoderResult, UTF_8};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
@@ -49,7 +49,7 @@ impl<R: Read> Text<R> {
     ///
     /// # Errors
     /// If the input cannot be read, or goes on with invalid bytes.
-    pub fn next_piece(&mut self) -> io::Result<&str> {
+    fn next_piece(&mut self) -> io::Result<&str> {
         self.used = 0;
         self.piece.clear();
         while self.piece.is_empty() {

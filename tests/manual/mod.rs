@@ -5,7 +5,7 @@ mod links;
 mod transcripts;
 
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
-use quorate_laboratory::{matrix::plan_experiment, parse::Source};
+use quorate_laboratory::{Source, plan_experiment, read_experiment};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -46,7 +46,7 @@ fn example_experiments_are_valid() {
         assert!(!examples.is_empty(), "{file} has no complete example");
         for (_, text) in examples {
             let source = Source { file: file.clone(), text };
-            let spec = source.parse_experiment(&[]).unwrap_or_else(|error| panic!("{error}"));
+            let spec = read_experiment(&source, &[]).unwrap_or_else(|error| panic!("{error}"));
             plan_experiment(&source, spec, &[]).unwrap_or_else(|error| panic!("{error}"));
         }
     }

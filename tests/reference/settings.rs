@@ -2,7 +2,7 @@
 
 use super::{publish, sentence, table};
 use quorate_config::{Engines, NodeConfig};
-use quorate_laboratory::internal::Experiment;
+use quorate_laboratory::Experiment;
 use quorate_schema::{Field, fields, of};
 use quorate_strategies::{
     Compaction, Conflict, Detection, Entry, Family, Handoff, Partitioning, Repair, Retry, Selection,

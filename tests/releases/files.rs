@@ -4,8 +4,7 @@ use super::quorate;
 use crate::common::Cluster;
 use crate::common::experiment::{experiment, stderr};
 use quorate::config::NodeConfig;
-use quorate::experiment::matrix::plan_experiment;
-use quorate::experiment::parse::Source;
+use quorate::experiment::{Source, plan_experiment, read_experiment};
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -56,7 +55,7 @@ fn shipped_experiments_are_planned() {
         for file in files {
             let source = Source::read(&file.unwrap().path()).unwrap();
             let planned =
-                source.parse_experiment(&[]).and_then(|it| plan_experiment(&source, it, &[]));
+                read_experiment(&source, &[]).and_then(|it| plan_experiment(&source, it, &[]));
             assert!(!planned.unwrap_or_else(|error| panic!("{error}")).0.trials.is_empty());
         }
     }

@@ -50,7 +50,7 @@ pub fn conclude(
         by_paxos: planned.is_by_paxos(),
         sloppy: planned.cluster.replication.sloppy,
         by_clocks: planned.is_by_clocks(),
-        removes: planned.removes_records() || planned.extras.load.reads_missing_keys(),
+        removes: planned.removes_records() || planned.load.reads_missing_keys(),
         id: id.to_string(),
         cell: planned.cell.clone(),
         seed: planned.seed,
@@ -77,7 +77,7 @@ pub fn conclude(
     };
     let mut record = TrialRecord::new(trial, kinds);
     (record.start_ms, record.values) = (Some(seen.start_ms), seen.values);
-    clients::add_to(&mut record, &planned.extras.load, &seen.groups);
+    clients::add_to(&mut record, &planned.load, &seen.groups);
     record
 }
 

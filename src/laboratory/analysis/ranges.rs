@@ -15,7 +15,8 @@ pub struct KeyRanges {
 }
 
 impl KeyRanges {
-    pub(crate) fn new(planned: &Planned) -> KeyRanges {
+    /// The keys of a trial, and who owns them when it begins.
+    pub fn new(planned: &Planned) -> KeyRanges {
         let Planned { cluster, workload, target, .. } = planned;
         let owners = target.build().owners(cluster);
         KeyRanges { keys: workload.key_names(), owners, known: BTreeMap::new() }

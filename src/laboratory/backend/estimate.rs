@@ -33,7 +33,7 @@ pub fn expected(plan: &Plan) -> Duration {
 
 /// 1 without a search. Each halving of the precision takes a step, and both bounds are confirmed.
 pub fn trials_per_search(plan: &Plan) -> u32 {
-    let finer = (Search::default().precision / plan.extras.search.precision).log2().max(0.0);
+    let finer = (Search::default().precision / plan.spec.search.precision).log2().max(0.0);
     let searched = search::TRIALS as u32 + finer as u32 + 2 * plan.spec.repeats.saturating_sub(1);
     if plan.spec.searches_rate() { searched } else { 1 }
 }

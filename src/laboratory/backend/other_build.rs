@@ -12,8 +12,7 @@ use crate::common::interrupt::Interrupt;
 use crate::common::progress::Progress;
 use crate::plan::Planned;
 use crate::plan::other_build::OtherBuild;
-use crate::settings::extras::Experiment;
-use crate::settings::spec::Phases;
+use crate::settings::spec::{Experiment, Phases};
 use quorate_report::RunWriter;
 use quorate_report::internal::{RunRecord, TrialRecord, read_record};
 use quorate_report::trial::Provenance;
@@ -208,7 +207,8 @@ fn run_in(of: &Path) -> Option<PathBuf> {
 
 /// A specification without what stands at its default.
 fn brief(spec: &Experiment) -> Value {
-    let silent = Experiment::from_yaml("{name: '', question: ''}").expect("all else may lack");
+    let silent: Experiment =
+        quorate_schema::yaml::read("{name: '', question: ''}").expect("all else may lack");
     let mut found = without(json!(spec), &json!(silent));
     // A workload's blocks are read whole or not at all.
     if let Some(Value::Object(workload)) = found.get_mut("workload")

@@ -11,7 +11,7 @@ pub const JAVA: &str = "java";
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
-    Spec(#[from] SpecError),
+    Experiment(#[from] SpecError),
     #[error("cannot {doing} {}: {source}", .path.display())]
     Io { doing: &'static str, path: PathBuf, source: std::io::Error },
     #[error("node {node} {what}{}", last_lines(.log))]

@@ -3,7 +3,7 @@
 
 use super::python;
 use quorate_platform::this_program;
-use quorate_schema::internal::FILE_BYTES;
+use quorate_schema::FILE_BYTES;
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;

@@ -3,7 +3,7 @@
 //! Each file is read once. Child processes get its text in a variable, and hosts and results get a
 //! copy, so that editing the file does not change a run that has begun.
 
-use quorate_schema::internal::read_at_most;
+use quorate_schema::read_at_most;
 use sha2::{Digest, Sha256};
 use std::ffi::OsString;
 use std::fs::File;

@@ -9,7 +9,7 @@ use super::timers::Timers;
 use super::{Behaviour, Clock, InFlight, PacerStats, Parameters};
 use crate::common::seeds::mix;
 use crate::plan::Planned;
-use crate::settings::clients::LoadExtras;
+use crate::settings::spec::Load;
 use crate::settings::target::Store;
 use quorate_report::internal::of_group;
 use quorate_report::trial::{Interval, Latencies, OperationResult, latencies};
@@ -25,7 +25,7 @@ pub struct Offer {
     pub store: Arc<dyn Store>,
     pub parameters: Parameters,
     pub behaviour: Behaviour,
-    pub habits: LoadExtras,
+    pub habits: Load,
 }
 
 impl Offer {
@@ -39,7 +39,7 @@ impl Offer {
         let offer = |(index, (name, own)): (u32, (Option<String>, Planned))| {
             let (store, parameters, behaviour) = complete(&own)?;
             let behaviour = Behaviour { group: Share { index, of }, ..behaviour };
-            Ok(Offer { name, store, parameters, behaviour, habits: own.extras.load })
+            Ok(Offer { name, store, parameters, behaviour, habits: own.load })
         };
         (0..).zip(groups).map(offer).collect()
     }
@@ -78,7 +78,7 @@ impl Groups {
             Vec::from_iter(offers.iter().map(|it| Source::new(&it.parameters, it.behaviour)));
         let answer_limit = offers.iter().map(|it| it.parameters.answer_limit).max();
         let needs_timers =
-            offers.iter().any(|it| it.name.is_some() || it.habits != LoadExtras::default());
+            offers.iter().any(|it| it.name.is_some() || it.habits != it.habits.without_habits());
         let clock = begin();
         let timers = needs_timers.then(|| Arc::new(Timers::new(clock.clone())));
         let group = |(offer, source): (Offer, Source)| {

@@ -89,7 +89,6 @@ pub use self::tokens::Tokens;
 use self::groups::{Groups, Offer};
 use self::pacer::Pacer;
 use crate::settings::spec::{Levels, RouteSpec};
-use crate::settings::target::Store;
 use quorate_api::Level;
 use quorate_config::Replication;
 use quorate_report::trial::Interval;
@@ -178,12 +177,7 @@ pub struct Running {
 
 impl Running {
     /// Starts to offer: the warm-up begins now.
-    pub fn start(store: Arc<dyn Store>, parameters: Parameters) -> std::io::Result<Running> {
-        let (name, behaviour, habits) = Default::default();
-        Running::start_with(vec![Offer { name, store, parameters, behaviour, habits }])
-    }
-
-    pub(crate) fn start_with(offers: Vec<Offer>) -> std::io::Result<Running> {
+    pub fn start(offers: Vec<Offer>) -> std::io::Result<Running> {
         let mut origin = Instant::now();
         let begin = || {
             origin = Instant::now();

@@ -14,7 +14,7 @@ const ANSWER_GRACE: Duration = Duration::from_secs(2);
 /// The load of a trial, for these nodes.
 pub fn parameters(planned: &Planned, phases: Phases, nodes: Vec<NodeId>) -> Parameters {
     let timing = &planned.cluster.timing;
-    let habits = &planned.extras.load;
+    let habits = &planned.load;
     let usual_ms = timing.read_timeout_ms.max(timing.write_timeout_ms);
     let longest_ms = usual_ms.max(habits.timeout_ms.unwrap_or(0));
     let for_retries = if habits.retries() { CATCH_UP } else { Duration::ZERO };

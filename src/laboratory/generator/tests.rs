@@ -4,6 +4,7 @@
 
 use super::*;
 use crate::settings::spec::ContextUse;
+use crate::settings::target::Store;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_api::Request;
@@ -102,7 +103,8 @@ const OPEN: OfferedLoad = OfferedLoad::Open { rate: 1_000.0, arrival: Arrival::C
 
 fn run(store: &Arc<FakeStore>, parameters: Parameters) -> LoadResult {
     let length = parameters.warm_up + parameters.measure;
-    let load = Running::start(Arc::clone(store) as Arc<dyn Store>, parameters).unwrap();
+    let ((name, behaviour, habits), store) = (Default::default(), Arc::clone(store));
+    let load = Running::start(vec![Offer { name, store, parameters, behaviour, habits }]).unwrap();
     while load.origin().elapsed() < length {
         std::thread::sleep(Duration::from_millis(5));
     }

@@ -88,7 +88,7 @@ mod tests {
 
     /// Otherwise a result of an earlier release would be judged differently from a new one.
     #[test]
-    fn each_released_kind_is_recorded_as_its_label_is_read() {
+    fn each_kind_is_recorded_as_its_label_is_read() {
         let faults: Vec<Fault> = quorate_schema::yaml::read(
             "[stop: {node: 1, at_s: 1, restart_after_s: 1}, join: {at_s: 2},
               stop: {node: 1, at_s: 3}, pause: {node: 2, at_s: 3, for_s: 1},

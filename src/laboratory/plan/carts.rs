@@ -1,7 +1,7 @@
 //! Whether a trial has shopping carts, and how its store keeps them.
 
 use super::Planned;
-use crate::settings::spec::{MeasureKind, Spec};
+use crate::settings::spec::{Experiment, MeasureKind};
 use quorate_strategies::conflict::{Change, Stamp};
 use quorate_workloads::Workload;
 
@@ -22,7 +22,7 @@ pub fn is_cart(key: &[u8]) -> bool {
 }
 
 /// Why carts, or a cluster of sets, do not fit this experiment.
-pub fn problem(spec: &Spec, workload: &Workload) -> Option<&'static str> {
+pub fn problem(spec: &Experiment, workload: &Workload) -> Option<&'static str> {
     let resolver = spec.cluster.strategies.conflict.build();
     if !is_cart(workload.key_prefix.as_bytes()) {
         resolver.is_set().then_some("found values for keys that are sets; allowed: `shopping_cart`")

@@ -4,9 +4,9 @@ use super::validate::Refusal;
 use super::{carts, group_metrics, groups, operations, shared_count};
 use crate::settings::axes::Matrix;
 use crate::settings::centers;
-use crate::settings::clients::{ClientGroup, LoadExtras};
+use crate::settings::clients::ClientGroup;
 use crate::settings::parse::Source;
-use crate::settings::spec::{LoadMode, Spec, counts};
+use crate::settings::spec::{Experiment, Load, LoadMode, counts};
 use quorate_workloads::Workload;
 
 /// A field, and what is wrong with it.
@@ -21,18 +21,13 @@ fn refusal(source: &Source, axes: &Matrix, (field, message): Problem) -> Refusal
 }
 
 /// Checks the sizes of the groups, and makes their sum the load.
-pub fn settle_load(
-    source: &Source,
-    spec: &mut Spec,
-    extras: &LoadExtras,
-    axes: &Matrix,
-) -> Result<(), Refusal> {
-    for (name, group) in &extras.groups {
+pub fn settle_load(source: &Source, spec: &mut Experiment, axes: &Matrix) -> Result<(), Refusal> {
+    for (name, group) in &spec.load.groups {
         check_size(spec, name, group).map_err(|it| refusal(source, axes, it))?;
         group_metrics::register_all(name);
     }
-    groups::add_up(&mut spec.load, extras);
-    let clients: u32 = extras.groups.values().filter_map(|it| it.outstanding).sum();
+    groups::add_up(&mut spec.load);
+    let clients: u32 = spec.load.groups.values().filter_map(|it| it.outstanding).sum();
     if clients > 0 && spec.load.outstanding != Some(clients) {
         let message = format!("the groups have {clients} clients; allowed: that, or no value");
         return Err(refusal(source, axes, ("load.outstanding".into(), message)));
@@ -40,7 +35,7 @@ pub fn settle_load(
     Ok(())
 }
 
-fn check_size(spec: &Spec, name: &str, group: &ClientGroup) -> Result<(), Problem> {
+fn check_size(spec: &Experiment, name: &str, group: &ClientGroup) -> Result<(), Problem> {
     let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
     if !(1..=24).contains(&name.len()) || !name.chars().all(is_plain) {
         let allowed = "1 to 24 lower-case letters, digits and `_`: it names metrics";
@@ -64,25 +59,22 @@ fn check_size(spec: &Spec, name: &str, group: &ClientGroup) -> Result<(), Proble
 /// Checks each group against the workload, and gives that the mix of all of them.
 pub fn settle_workload(
     source: &Source,
-    spec: &Spec,
-    extras: &LoadExtras,
-    (workload, axes): (&mut Workload, &Matrix),
+    spec: &Experiment,
+    workload: &mut Workload,
+    axes: &Matrix,
 ) -> Result<(), Refusal> {
-    let checked = match extras.groups.is_empty() {
-        true => check_habits(spec, extras, workload).map_err(|it| (format!("load.{}", it.0), it.1)),
-        false => settle_groups(spec, extras, workload, axes),
+    let checked = match spec.load.groups.is_empty() {
+        true => {
+            check_habits(spec, &spec.load, workload).map_err(|it| (format!("load.{}", it.0), it.1))
+        }
+        false => settle_groups(spec, workload, axes),
     };
     checked.map_err(|it| refusal(source, axes, it))
 }
 
-fn settle_groups(
-    spec: &Spec,
-    extras: &LoadExtras,
-    workload: &mut Workload,
-    axes: &Matrix,
-) -> Result<(), Problem> {
+fn settle_groups(spec: &Experiment, workload: &mut Workload, axes: &Matrix) -> Result<(), Problem> {
     let has_axis = |name: &str| axes.0.iter().any(|(axis, _)| axis.split('.').next() == Some(name));
-    let with_workload = extras.groups.values().filter(|it| it.workload.is_some()).count();
+    let with_workload = spec.load.groups.values().filter(|it| it.workload.is_some()).count();
     for (is_there, what) in [
         (workload.trace.is_some(), "a trace"),
         (workload.client.is_some(), "a YCSB file"),
@@ -93,15 +85,15 @@ fn settle_groups(
             return refuse("load.groups", format!("found groups and {what}; allowed: one of them"));
         }
     }
-    if ![0, extras.groups.len()].contains(&with_workload) {
+    if ![0, spec.load.groups.len()].contains(&with_workload) {
         return refuse("load.groups", "only some have a `workload`; allowed: all, or none");
     }
-    let each = extras.groups.iter().map(|(name, it)| check_group(spec, extras, workload, name, it));
+    let each = spec.load.groups.iter().map(|(name, it)| check_group(spec, workload, name, it));
     let own = each.collect::<Result<Vec<_>, _>>()?;
     if with_workload > 0 {
-        groups::blend(workload, &own, extras, spec.load.mode);
+        groups::blend(workload, &own, &spec.load);
         if !has_axis("workload") {
-            workload.name = Vec::from_iter(extras.groups.keys().cloned()).join("+");
+            workload.name = Vec::from_iter(spec.load.groups.keys().cloned()).join("+");
         }
     }
     Ok(())
@@ -109,8 +101,7 @@ fn settle_groups(
 
 /// Returns the workload of the group.
 fn check_group(
-    spec: &Spec,
-    extras: &LoadExtras,
+    spec: &Experiment,
     all: &Workload,
     name: &str,
     group: &ClientGroup,
@@ -126,11 +117,11 @@ fn check_group(
             refuse(within("data_center"), "`load.data_center` is set, too; allowed: one of them")?;
         }
         let fits = centers::check(&located);
-        fits.and_then(|()| located.target.build().check(&located.closed(), &own)).map_err(
-            |it| (within("data_center"), format!("found {}; allowed: {}", it.found, it.allowed)),
-        )?;
+        fits.and_then(|()| located.target.build().check(&located, &own)).map_err(|it| {
+            (within("data_center"), format!("found {}; allowed: {}", it.found, it.allowed))
+        })?;
     }
-    let mut habits = extras.of_group(group);
+    let mut habits = spec.load.of_group(group);
     // What the load says about reads is for those groups that have some.
     if own.share(|it| it.read) == 0.0 {
         (habits.keys_per_read, habits.missing_share) = (group.keys_per_read, group.missing_share);
@@ -145,7 +136,7 @@ fn check_group(
 }
 
 /// A problem names a field of `load`.
-fn check_habits(spec: &Spec, habits: &LoadExtras, workload: &Workload) -> Result<(), Problem> {
+fn check_habits(spec: &Experiment, habits: &Load, workload: &Workload) -> Result<(), Problem> {
     let has_counts = counts(&spec.cluster.strategies) || shared_count::is_used_by(workload);
     let adds = workload.share(|it| it.update + it.insert + it.read_modify_write) > 0.0;
     if has_counts && adds && habits.retries() && habits.retry_unknown.is_none() {

@@ -3,18 +3,12 @@
 
 use super::Planned;
 use crate::common::error::SpecError;
-use crate::settings::extras::ExperimentExtras;
 use crate::settings::parse::Source;
-use crate::settings::spec::{Backend, Spec};
+use crate::settings::spec::{Backend, Experiment};
 use quorate_report::internal::{Goal, Search, split_cases};
 
-pub fn check(
-    source: &Source,
-    spec: &Spec,
-    extras: &ExperimentExtras,
-    cells: &[Planned],
-) -> Result<(), SpecError> {
-    let ExperimentExtras { for_each, tolerance, search, added_repeats, .. } = extras;
+pub fn check(source: &Source, spec: &Experiment, cells: &[Planned]) -> Result<(), SpecError> {
+    let Experiment { for_each, tolerance, search, added_repeats, .. } = spec;
     let refuse = |field, message: &str| Err(source.error(field, message));
     let goal = spec.answer.as_ref().and_then(|it| Goal::of(it).ok());
     let ranking = goal.filter(|it| it.tradeoff().is_none());
@@ -26,7 +20,7 @@ pub fn check(
             return refuse(field, &format!("nothing is ranked; {allowed}"));
         }
     }
-    if extras.serial_reads && cells.iter().all(|it| it.backend != Backend::Simulation) {
+    if spec.serial_reads && cells.iter().all(|it| it.backend != Backend::Simulation) {
         let allowed = "allowed: with `backend: simulation`";
         return refuse("serial_reads", &format!("real processes have real disks; {allowed}"));
     }
@@ -35,7 +29,7 @@ pub fn check(
         split_cases(for_each.names(), &cells, ranking.is_some_and(|it| it.seeks_rate()))
             .map_err(|message| source.error("for_each", message))?;
     }
-    if let Some(window) = extras.targets_window {
+    if let Some(window) = spec.targets_window {
         if spec.targets.is_empty() {
             return refuse("targets_window", "there are no targets; allowed: with `targets`");
         }

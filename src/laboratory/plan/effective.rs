@@ -1,7 +1,6 @@
 //! The settings that take effect in a trial, by their paths.
 
 use super::Planned;
-use crate::settings::extras::ExperimentExtras;
 use crate::settings::spec::{Backend, ClusterSpec, Load};
 use quorate_config::SyncPolicy;
 use quorate_report::answer::simulates;
@@ -10,8 +9,8 @@ use serde_json::{Value, json};
 
 /// The settings that the backend of a trial takes.
 pub(crate) fn effective(planned: &Planned) -> Vec<(String, String)> {
-    let Planned { cluster, network, disk, load, extras, .. } = planned;
-    let mut all = settings(cluster, network, disk, load, extras);
+    let Planned { cluster, network, disk, load, .. } = planned;
+    let mut all = settings(cluster, network, disk, load);
     let has_interval = matches!(cluster.engine.sync(), Some((SyncPolicy::Interval, _)));
     let is_taken = |path: &str| match planned.backend {
         Backend::Simulation => simulates(path),
@@ -42,13 +41,12 @@ pub fn settings(
     network: &Link,
     disk: &DiskSpeed,
     load: &Load,
-    extras: &ExperimentExtras,
 ) -> Vec<(String, String)> {
     let rest = json!({"network": network, "disk": disk, "load": load});
     let main = leaves("", &json!(cluster.without_adjustments()));
     let mut all = leaves("", &json!(cluster));
     all.sort_by_key(|it| !main.contains(it));
-    all.extend([rest, json!({"load": extras.load})].iter().flat_map(|it| leaves("", it)));
+    all.extend(leaves("", &rest));
     all
 }
 

@@ -2,9 +2,8 @@
 
 use super::Planned;
 use crate::common::error::SpecError;
-use crate::settings::extras::ExperimentExtras;
 use crate::settings::parse::Source;
-use crate::settings::spec::Spec;
+use crate::settings::spec::Experiment;
 use quorate_report::plot;
 use quorate_report::plot::PlotError;
 
@@ -12,12 +11,11 @@ use quorate_report::plot::PlotError;
 /// `--set` and `--only` may change the matrix of any file.
 pub(crate) fn check(
     source: &Source,
-    spec: &Spec,
-    extras: &ExperimentExtras,
+    spec: &Experiment,
     trials: &[Planned],
 ) -> Result<Vec<SpecError>, SpecError> {
     let cells = Vec::from_iter(trials.iter().map(|it| (&it.cell, it.records)));
-    let flaws = plot::check(&extras.figures, &serde_json::json!(spec), &cells).into_iter();
+    let flaws = plot::check(&spec.figures, &serde_json::json!(spec), &cells).into_iter();
     let placed = flaws.map(|(index, flaw)| {
         let at = |field: &str, message| source.error(&format!("figures[{index}].{field}"), message);
         match flaw {

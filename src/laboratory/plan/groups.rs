@@ -2,7 +2,7 @@
 //! and the mean of their mixes. A generator takes them apart again with [`Planned::groups`].
 
 use super::{Planned, workload};
-use crate::settings::clients::{ClientGroup, LoadExtras};
+use crate::settings::clients::ClientGroup;
 use crate::settings::parse::unknown;
 use crate::settings::spec::{Load, LoadMode, WorkloadRef};
 use quorate_report::trial::Mode;
@@ -60,13 +60,13 @@ pub(super) fn workload_on(group: &ClientGroup, all: &Workload) -> Result<Workloa
     both.validate().map(|()| both).map_err(|it| it.to_string())
 }
 
-fn total(extras: &LoadExtras, mode: LoadMode) -> f64 {
-    extras.groups.values().filter_map(|it| size(it, mode)).sum()
+fn total(load: &Load) -> f64 {
+    load.groups.values().filter_map(|it| size(it, load.mode)).sum()
 }
 
 /// Gives a load without a rate, or without a number of clients, the sum of its groups.
-pub(super) fn add_up(load: &mut Load, extras: &LoadExtras) {
-    match (load.mode, total(extras, load.mode)) {
+pub(super) fn add_up(load: &mut Load) {
+    match (load.mode, total(load)) {
         (_, 0.0) | (LoadMode::Idle, _) => {}
         (LoadMode::Open, sum) => load.rate = load.rate.or(Some(sum)),
         (LoadMode::Closed, sum) => load.outstanding = load.outstanding.or(Some(sum as u32)),
@@ -74,11 +74,11 @@ pub(super) fn add_up(load: &mut Load, extras: &LoadExtras) {
 }
 
 /// Gives the workload the mix of all groups together. `own` has the workload of each.
-pub(super) fn blend(all: &mut Workload, own: &[Workload], extras: &LoadExtras, mode: LoadMode) {
+pub(super) fn blend(all: &mut Workload, own: &[Workload], load: &Load) {
     let mean = |part: fn(&Proportions) -> f64| {
-        let sizes = extras.groups.values().filter_map(|it| size(it, mode));
+        let sizes = load.groups.values().filter_map(|it| size(it, load.mode));
         let weighted = sizes.zip(own).map(|(size, it)| size * part(&it.proportions));
-        (weighted.sum::<f64>() / total(extras, mode)).min(1.0)
+        (weighted.sum::<f64>() / total(load)).min(1.0)
     };
     all.proportions = Proportions {
         read: mean(|it| it.read),
@@ -93,31 +93,30 @@ pub(super) fn blend(all: &mut Workload, own: &[Workload], extras: &LoadExtras, m
 impl Planned {
     /// The trial as each group of its clients sees it. Without groups there is one, with no name.
     pub(crate) fn groups(&self) -> Vec<(Option<String>, Planned)> {
-        let (extras, mode) = (&self.extras.load, self.load.mode);
-        if extras.groups.is_empty() {
+        let load = &self.load;
+        if load.groups.is_empty() {
             return vec![(None, self.clone())];
         }
         let of_group = |(name, group): (&String, &ClientGroup)| {
-            let mut it = self.clone();
-            let share = size(group, mode).unwrap_or_default() / total(extras, mode);
+            let mut it = Planned { load: load.of_group(group), ..self.clone() };
+            let share = size(group, load.mode).unwrap_or_default() / total(load);
             it.workload = workload_on(group, &self.workload).expect("the plan has checked it");
             let operations = self.workload.operation_count as f64 * share;
             it.workload.operation_count = (operations as u64).max(1);
             it.load.rate = self.load.rate.map(|rate| rate * share);
             it.load.outstanding = group.outstanding;
             it.load.data_center = group.data_center.clone().or(it.load.data_center);
-            it.extras.load = extras.of_group(group);
             it.cell.mode = match self.cell.mode {
                 Mode::Open { rate } => Mode::Open { rate: rate * share },
                 _ => it.load.offered(0.0),
             };
             (Some(name.clone()), it)
         };
-        extras.groups.iter().map(of_group).collect()
+        load.groups.iter().map(of_group).collect()
     }
 
     /// Whether the groups have workloads of their own, so that no one distribution picks the keys.
     pub(crate) fn has_group_workloads(&self) -> bool {
-        self.extras.load.groups.values().any(|it| it.workload.is_some())
+        self.load.groups.values().any(|it| it.workload.is_some())
     }
 }

@@ -4,13 +4,13 @@
 use crate::common::error::SpecError;
 use crate::settings::axes::Matrix;
 use crate::settings::parse::Source;
-use crate::settings::spec::Spec;
+use crate::settings::spec::Experiment;
 use quorate_api::keyspace::Keyspace;
 use quorate_workloads::Workload;
 
 pub fn apply(
     source: &Source,
-    spec: &mut Spec,
+    spec: &mut Experiment,
     workload: &mut Workload,
     axes: &Matrix,
 ) -> Result<(), SpecError> {

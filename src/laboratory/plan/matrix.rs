@@ -13,9 +13,8 @@ use crate::common::error::SpecError;
 use crate::settings::axes::{
     Matrix, check_nothing_is_lost, coordinates, known_axis, path, set_faults,
 };
-use crate::settings::extras::{Experiment, ExperimentExtras, Stage};
 use crate::settings::parse::{Source, set};
-use crate::settings::spec::Spec;
+use crate::settings::spec::{Experiment, Stage};
 use crate::settings::{axes, backends};
 use quorate_api::Level;
 use quorate_config::Replication;
@@ -37,24 +36,24 @@ const NO_WORKLOAD: &str = "none";
 /// workloads that were files, and `only`.
 pub fn plan_experiment(
     source: &Source,
-    experiment: Experiment,
+    mut spec: Experiment,
     only: &[String],
 ) -> Result<(Plan, Vec<SpecError>), SpecError> {
-    let (mut spec, mut extras, mut notes) = (experiment.base, experiment.extras, BTreeSet::new());
+    let mut notes = BTreeSet::new();
     super::strategies::register_metrics(&quorate_strategies::internal::AnyChoice::all());
     let mut doubts = Doubts::of(&spec);
     validate::whole(source, &spec)?;
     matrix_size::check_product(source, &spec, only)?;
     workload::hold(source, &mut spec)?;
     other_build::hold(source, &mut spec)?;
-    if extras.stage == Stage::Load {
-        stage::reduce_to_loading(&mut spec, &mut extras);
+    if spec.stage == Stage::Load {
+        stage::reduce_to_loading(&mut spec);
     }
     if !varies_target(&spec.matrix) {
         notes.extend(stage::learn(source, &mut spec)?);
     }
     let drawn = random_faults::draw(source, &mut spec)?;
-    let mut cells = cells(source, &spec, &extras, &mut notes, &mut doubts)?;
+    let mut cells = cells(source, &spec, &mut notes, &mut doubts)?;
     Planned::share_interval(&mut cells);
     // Metrics may depend on the settings.
     cells.iter().for_each(|it| super::strategies::register_metrics(&it.outside_strategies()));
@@ -69,37 +68,36 @@ pub fn plan_experiment(
     validate::repairs(source, &cells, &spec.matrix)?;
     let draws_rings = rings::decide(source, &spec, &mut cells)?;
     notes.extend(rings::notes(&cells));
-    let cells = super::exclude::apply(source, cells, &extras.exclude)?;
+    let cells = super::exclude::apply(source, cells, &spec.exclude)?;
     let cells = only::of_backends(source, &spec, cells)?;
-    design::check(source, &spec, &extras, &cells)?;
+    design::check(source, &spec, &cells)?;
     let only = only::spelled_out(&cells, only);
     spec.only = only::spelled_out(&cells, &spec.only);
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, &only, "--only")?;
-    let cells = stage::select(source, extras.stage, cells)?;
+    let cells = stage::select(source, spec.stage, cells)?;
     // A filter may leave a target without work, but not a condition.
-    validate::kinds(source, &Spec { targets: Vec::new(), ..spec.clone() }, &cells)?;
+    validate::kinds(source, &Experiment { targets: Vec::new(), ..spec.clone() }, &cells)?;
     let name = |filter: &String| parts(filter).map(|it| it.0);
     spec.only.retain(|filter| only.iter().all(|it| name(it) != name(filter)));
     spec.only.extend(only);
-    let trials = repeated(source, &spec, &extras, cells)?;
-    doubts.warnings.extend(figures::check(source, &spec, &extras, &trials)?);
-    let plan = Plan { spec, extras, trials, drawn, draws_rings, notes, recorded_seeds: Vec::new() };
+    let trials = repeated(source, &spec, cells)?;
+    doubts.warnings.extend(figures::check(source, &spec, &trials)?);
+    let plan = Plan { spec, trials, drawn, draws_rings, notes, recorded_seeds: Vec::new() };
     Ok((plan.with_seeds(), doubts.warnings))
 }
 
 /// The trials of all cells, in their order.
 fn repeated(
     source: &Source,
-    spec: &Spec,
-    extras: &ExperimentExtras,
+    spec: &Experiment,
     cells: Vec<Planned>,
 ) -> Result<Vec<Planned>, SpecError> {
     let repeats_of =
         |it: &Planned| if spec.searches_rate() { 1 } else { spec.repeats_on(it.backend) };
     let repeats = cells.iter().map(repeats_of).max().unwrap_or(1);
     let cells = if spec.noise_floor { with_twins(cells) } else { cells };
-    let added: u32 = extras.added_repeats.iter().sum();
+    let added: u32 = spec.added_repeats.iter().sum();
     let count: usize = cells.iter().map(|it| (repeats_of(it) + added) as usize).sum();
     matrix_size::check_trials(source, spec, cells.len(), repeats + added, count)?;
     let mut trials = Vec::new();
@@ -110,7 +108,7 @@ fn repeated(
             trials.push(planned);
         }
     }
-    Ok(rounds::for_priming(spec, extras, trials))
+    Ok(rounds::for_priming(spec, trials))
 }
 
 fn varies_target(matrix: &Matrix) -> bool {
@@ -133,14 +131,13 @@ fn with_twins(mut cells: Vec<Planned>) -> Vec<Planned> {
 /// The product of the axes; the last one varies fastest.
 fn cells(
     source: &Source,
-    spec: &Spec,
-    extras: &ExperimentExtras,
+    spec: &Experiment,
     notes: &mut BTreeSet<String>,
     doubts: &mut Doubts,
 ) -> Result<Vec<Planned>, SpecError> {
-    let mut base = Experiment::new(spec.clone(), extras.clone());
+    let mut base = spec.clone();
     if spec.searches_rate() {
-        base.load.rate = Some(RateSearch(extras.search).first());
+        base.load.rate = Some(RateSearch(spec.search).first());
     }
     base.matrix.0.clear();
     let base = serde_json::to_value(&base).expect("a specification has only string keys");
@@ -284,7 +281,7 @@ fn pair(value: &Value) -> Option<(Value, Value)> {
 }
 
 /// The copies of a key, and the fewest that any kind of read and of write waits for.
-fn waits(spec: &Spec, workload: &Workload) -> (u8, u8, u8) {
+fn waits(spec: &Experiment, workload: &Workload) -> (u8, u8, u8) {
     let Replication { n, r, w, .. } = spec.cluster.replication;
     let later = workload.later.iter().filter(|later| later.from_s < spec.phases.measure_s);
     let later = later.filter_map(|later| later.proportions.as_ref());
@@ -304,26 +301,25 @@ fn waits(spec: &Spec, workload: &Workload) -> (u8, u8, u8) {
 
 fn resolve(
     source: &Source,
-    mut cell: Experiment,
+    mut spec: Experiment,
     axes: &Matrix,
     labels: BTreeMap<String, String>,
     notes: &mut BTreeSet<String>,
     doubts: &mut Doubts,
 ) -> Result<Planned, Refusal> {
     if varies_target(axes) {
-        notes.extend(stage::learn(source, &mut cell)?);
+        notes.extend(stage::learn(source, &mut spec)?);
     }
-    validate::fields(source, &cell, axes)?;
-    notes.extend(validate::links(source, &cell, axes)?);
-    let Experiment { base: mut spec, extras, .. } = cell;
-    clients::settle_load(source, &mut spec, &extras.load, axes)?;
+    validate::fields(source, &spec, axes)?;
+    notes.extend(validate::links(source, &spec, axes)?);
+    clients::settle_load(source, &mut spec, axes)?;
     let mut workload = workload::resolve(source, &mut spec, axes)?;
     keyspaces::apply(source, &mut spec, &mut workload, axes)?;
     if let Some(problem) = carts::problem(&spec, &workload) {
         return Err(source.error(&axes.place("workload"), problem).into());
     }
-    clients::settle_workload(source, &spec, &extras.load, (&mut workload, axes))?;
-    if extras.stage == Stage::Load {
+    clients::settle_workload(source, &spec, &mut workload, axes)?;
+    if spec.stage == Stage::Load {
         stage::insert_all(&spec, &mut workload);
     }
     validate::cell(source, &spec, &workload, axes, doubts)?;
@@ -343,12 +339,12 @@ fn resolve(
         labels,
     };
     let other_build = OtherBuild::for_cell(&workload::for_other_build(&spec, &workload));
-    let Spec { backend, target, cluster, network, disk, load, measure, seed, .. } = spec;
+    let Experiment { backend, target, cluster, network, disk, load, measure, seed, .. } = spec;
     let (network, disk) = (network.unwrap_or_default(), disk.unwrap_or_default());
     let mut planned = Planned {
         cell,
         backend,
-        other_build: other_build.map(|it| it.with_extras(&extras)),
+        other_build,
         target,
         cluster,
         network,
@@ -361,7 +357,7 @@ fn resolve(
         seed,
         draws_ring: false,
         longest_interval_s: 0.0,
-        extras,
+        serial_reads: spec.serial_reads,
     };
     operations::apply(source, &mut planned)?;
     splits::derive(&mut planned);

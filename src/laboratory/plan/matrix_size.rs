@@ -3,13 +3,13 @@
 use crate::common::error::SpecError;
 use crate::settings::axes;
 use crate::settings::parse::Source;
-use crate::settings::spec::Spec;
+use crate::settings::spec::Experiment;
 
 /// Filters select from a matrix of up to this many cells, or of `max_trials` if that is more.
 const EXPANDED_CELLS: usize = 20_000;
 
 /// Refuses a matrix by the lengths of its axes alone.
-pub fn check_product(source: &Source, spec: &Spec, only: &[String]) -> Result<(), SpecError> {
+pub fn check_product(source: &Source, spec: &Experiment, only: &[String]) -> Result<(), SpecError> {
     let all = || spec.matrix.0.iter();
     let cells = all().map(|(_, values)| values.len()).fold(1, usize::saturating_mul);
     // Cells that differ only in a quorum that they ignore become one.
@@ -35,7 +35,7 @@ pub fn check_product(source: &Source, spec: &Spec, only: &[String]) -> Result<()
 
 pub fn check_trials(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     cells: usize,
     repeats: u32,
     trials: usize,

@@ -45,8 +45,7 @@ mod workload;
 
 pub use self::planned::Planned;
 
-use crate::settings::extras::ExperimentExtras;
-use crate::settings::spec::Spec;
+use crate::settings::spec::Experiment;
 use quorate_report::trial::Cell;
 use std::collections::BTreeSet;
 
@@ -55,9 +54,7 @@ use std::collections::BTreeSet;
 pub struct Plan {
     /// See `rings::decide`.
     pub draws_rings: Option<bool>,
-    pub spec: Spec,
-    /// As the experiment has them, before the matrix is applied.
-    pub extras: ExperimentExtras,
+    pub spec: Experiment,
     pub trials: Vec<Planned>,
     /// The faults that were drawn, as YAML; empty if none was.
     pub drawn: String,

@@ -5,7 +5,7 @@ use super::Planned;
 use crate::common::error::SpecError;
 use crate::settings::backends::{FIELD, Settings};
 use crate::settings::parse::{Source, unknown};
-use crate::settings::spec::{Backend, Spec};
+use crate::settings::spec::{Backend, Experiment};
 use quorate_report::trial::{BACKEND_LABEL, Mode};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -114,7 +114,7 @@ pub(crate) fn keep(
 /// Drops the cells that their backend's `only` excludes.
 pub fn of_backends(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     mut cells: Vec<Planned>,
 ) -> Result<Vec<Planned>, SpecError> {
     for backend in [Backend::Processes, Backend::Simulation] {

@@ -3,9 +3,8 @@
 use super::Planned;
 use super::operations::AXIS;
 use crate::common::error::SpecError;
-use crate::settings::extras::{Experiment, ExperimentExtras};
 use crate::settings::parse::Source;
-use crate::settings::spec::{Binary, Spec};
+use crate::settings::spec::{Binary, Experiment};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
@@ -19,7 +18,7 @@ pub struct OtherBuild {
 }
 
 /// Gives every build its name, and its path from the root, for a run is repeated from elsewhere.
-pub fn hold(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
+pub fn hold(source: &Source, spec: &mut Experiment) -> Result<(), SpecError> {
     if let Some(binary) = &mut spec.binary {
         *binary = held(source, "binary", binary)?;
     }
@@ -57,10 +56,10 @@ fn held(source: &Source, field: &str, binary: &Binary) -> Result<Binary, SpecErr
 
 impl OtherBuild {
     /// The build that runs a cell. None: this one.
-    pub(crate) fn for_cell(cell: &Spec) -> Option<OtherBuild> {
+    pub(crate) fn for_cell(cell: &Experiment) -> Option<OtherBuild> {
         let Some(Binary::Named(named)) = &cell.binary else { return None };
         let (name, path) = named.iter().next()?;
-        let spec = Spec {
+        let mut spec = Experiment {
             binary: None,
             answer: None,
             repeats: 1,
@@ -73,14 +72,11 @@ impl OtherBuild {
             only: Vec::new(),
             ..cell.clone()
         };
-        Some(OtherBuild { name: name.clone(), program: path.into(), spec: Box::new(spec.into()) })
-    }
-
-    /// Adds the extra settings of a trial. Those of the whole run stay with this build.
-    pub(crate) fn with_extras(mut self, extras: &ExperimentExtras) -> OtherBuild {
-        self.spec.extras.load = extras.load.clone();
-        self.spec.extras.serial_reads = extras.serial_reads;
-        self
+        // What concerns the whole run stays with this build.
+        (spec.python, spec.exclude, spec.figures, spec.stage) = Default::default();
+        (spec.prime_s, spec.status_s, spec.for_each, spec.tolerance) = Default::default();
+        (spec.search, spec.targets_window, spec.added_repeats) = Default::default();
+        Some(OtherBuild { name: name.clone(), program: path.into(), spec: Box::new(spec) })
     }
 
     /// The experiment that has only this trial, with its rate and its ring.

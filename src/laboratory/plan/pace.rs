@@ -5,13 +5,13 @@
 use super::validate::Refusal;
 use super::{Plan, Planned};
 use crate::common::error::SpecError;
-use crate::settings::spec::{Backend, Load, LoadMode, Phases, Spec};
+use crate::settings::spec::{Backend, Experiment, Load, LoadMode, Phases};
 use quorate_workloads::{ClientSettings, Trace, Workload};
 
 /// Gives a cell without a load that of its workload, and leaves in the workload only the settings
 /// that apply.
 pub fn settle(
-    spec: &mut Spec,
+    spec: &mut Experiment,
     workload: &mut Workload,
     refused: impl Fn(String) -> SpecError,
 ) -> Result<(), Refusal> {
@@ -29,12 +29,12 @@ fn is_unset(load: &Load) -> bool {
 }
 
 /// The field whose times count on a trial of full length.
-fn timed_field(spec: &Spec) -> Option<&'static str> {
+fn timed_field(spec: &Experiment) -> Option<&'static str> {
     let faults = (!spec.faults.is_empty()).then_some("`faults`");
     faults.or((!spec.load.shape.is_empty()).then_some("`load.shape`"))
 }
 
-fn settle_client(spec: &mut Spec, client: &mut ClientSettings) {
+fn settle_client(spec: &mut Experiment, client: &mut ClientSettings) {
     let mut overrule = |name: &str, was_set: bool, field: &str| {
         client.ignored.extend(was_set.then(|| format!("{name} (the experiment has {field})")));
     };
@@ -68,7 +68,7 @@ fn settle_client(spec: &mut Spec, client: &mut ClientSettings) {
 }
 
 /// Returns for how many seconds the trace lasts; 0 if that is not known.
-fn settle_trace(spec: &mut Spec, trace: &mut Trace) -> Result<f64, String> {
+fn settle_trace(spec: &mut Experiment, trace: &mut Trace) -> Result<f64, String> {
     let measure_s = spec.phases.measure_s;
     let lasts_s = if is_unset(&spec.load) && spec.load.shape.is_empty() {
         trace.speed.get_or_insert(1.0);
@@ -98,7 +98,7 @@ fn settle_trace(spec: &mut Spec, trace: &mut Trace) -> Result<f64, String> {
 }
 
 /// Whether a trace lasts as long as the times of the other settings need.
-fn lasts(spec: &Spec, lasts_s: f64) -> Result<(), String> {
+fn lasts(spec: &Experiment, lasts_s: f64) -> Result<(), String> {
     let measure_s = spec.phases.measure_s;
     match timed_field(spec) {
         Some(field) if spec.load.mode == LoadMode::Closed => {

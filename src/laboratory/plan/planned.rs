@@ -2,7 +2,6 @@
 
 use super::other_build::OtherBuild;
 use super::shared_count;
-use crate::settings::extras::ExperimentExtras;
 use crate::settings::faults::Fault;
 use crate::settings::offer::Arrivals;
 use crate::settings::spec::{Backend, ClusterSpec, Load, MeasureKind, Phases, counts};
@@ -39,8 +38,8 @@ pub struct Planned {
     pub draws_ring: bool,
     /// Of syncs, among all real cells: see [`Planned::phases`].
     pub longest_interval_s: f64,
-    /// The open part of the settings, as its cell has them.
-    pub extras: ExperimentExtras,
+    /// Whether each simulated disk serves one read at a time.
+    pub serial_reads: bool,
 }
 
 impl Planned {
@@ -80,8 +79,8 @@ impl Planned {
 
     /// Whether two trials may run on one cluster with one set of loaded records.
     ///
-    /// R and W travel with each request, so they do not matter here. Nor do fine adjustments, though
-    /// they need a restart.
+    /// R and W travel with each request, so they do not matter here. Nor do fine adjustments,
+    /// though they need a restart.
     pub fn shares_cluster(&self, other: &Planned) -> bool {
         let settings = |planned: &Planned| {
             let mut cluster = planned.cluster.without_adjustments();

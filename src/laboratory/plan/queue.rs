@@ -98,8 +98,8 @@ impl<'a> Queue<'a> {
         let all = self.searched.iter().map(|(rate, trial)| (*rate, trial));
         let own: Vec<_> = all.filter(|(_, it)| it.cell.at_any_rate() == choice).collect();
         let (repeats, retries) = (spec.repeats as usize, spec.retry_disturbed as usize);
-        let info = OpenInfo::new(info.clone(), self.plan.extras.targets_window);
-        let next = RateSearch(self.plan.extras.search).after(&info, &own, repeats, retries);
+        let info = OpenInfo::new(info.clone(), self.plan.spec.targets_window);
+        let next = RateSearch(self.plan.spec.search).after(&info, &own, repeats, retries);
         let Some((rate, repeat)) = next else { return };
         let mut next = planned.clone();
         let times = rate / planned.load.rate.unwrap_or(rate);
@@ -137,8 +137,8 @@ mod tests {
 
     fn plan(yaml: &str) -> Plan {
         let source = Source { file: "x".into(), text: format!("name: x\nquestion: y\n{yaml}") };
-        let spec = crate::internal::read_experiment(&source, &[]).unwrap();
-        crate::internal::plan_experiment(&source, spec, &[]).unwrap().0
+        let spec = crate::settings::parse::read_experiment(&source, &[]).unwrap();
+        crate::plan::matrix::plan_experiment(&source, spec, &[]).unwrap().0
     }
 
     #[test]

@@ -17,7 +17,7 @@ use crate::settings::faults::{
     ClockTrouble, CpuTrouble, DiskTrouble, Fault, Kill, LinkTrouble, Partition, Pause, Shape,
 };
 use crate::settings::parse::Source;
-use crate::settings::spec::Spec;
+use crate::settings::spec::Experiment;
 use quorate_config::EngineConfig;
 use quorate_faults::{Delay, Link};
 use quorate_schema::OutOfRange;
@@ -44,7 +44,7 @@ const SHORTEST_S: f64 = 0.05;
 ///
 /// # Errors
 /// If a `random` has no time for a single fault.
-pub fn draw(source: &Source, spec: &mut Spec) -> Result<String, SpecError> {
+pub fn draw(source: &Source, spec: &mut Experiment) -> Result<String, SpecError> {
     let mut text = String::new();
     for index in 0..spec.faults.len() {
         let Fault::Random(random) = spec.faults[index].clone() else { continue };
@@ -70,7 +70,7 @@ pub fn draw(source: &Source, spec: &mut Spec) -> Result<String, SpecError> {
     Ok(text)
 }
 
-fn schedule(asked: &Random, spec: &Spec) -> Vec<Fault> {
+fn schedule(asked: &Random, spec: &Experiment) -> Vec<Fault> {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(asked.seed);
     let measure_s = spec.phases.measure_s;
     let is_alone = spec.servers() < 2;
@@ -107,7 +107,13 @@ fn hundredths(s: f64) -> f64 {
     (s * 100.0).floor() / 100.0
 }
 
-fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256PlusPlus) -> Fault {
+fn one(
+    kind: Kind,
+    at_s: f64,
+    for_s: f64,
+    spec: &Experiment,
+    random: &mut Xoshiro256PlusPlus,
+) -> Fault {
     let nodes = spec.servers();
     let node = Node::Number(random.random_range(1..=nodes));
     let kill = Kill {

@@ -40,5 +40,7 @@ pub fn can_follow(plan: &Plan, before: &Planned, next: &Planned) -> bool {
     // They travel with each request.
     (cluster.replication.r, cluster.replication.w) =
         (before.cluster.replication.r, before.cluster.replication.w);
-    !needs_fresh(plan, before, next) && before.cluster == cluster && before.extras == next.extras
+    !needs_fresh(plan, before, next)
+        && before.cluster == cluster
+        && before.load == before.load.with_habits_of(&next.load)
 }

@@ -5,7 +5,7 @@ use crate::common::error::SpecError;
 use crate::settings::faults::Fault;
 use crate::settings::faults::node::Node;
 use crate::settings::parse::Source;
-use crate::settings::spec::{Backend, Spec};
+use crate::settings::spec::{Backend, Experiment};
 use quorate_report::trial::Mode;
 use quorate_strategies::Choice;
 use quorate_strategies::partitioning::Partitioning;
@@ -49,7 +49,7 @@ fn names_ring(cell: &Planned) -> bool {
 /// not, and the ring is not expected to decide. For a simulated cell, no other cell matters.
 pub fn decide(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     cells: &mut [Planned],
 ) -> Result<Option<bool>, SpecError> {
     let is_asked = spec.draw_rings == Some(true);

@@ -2,14 +2,13 @@
 
 use super::{Plan, Planned};
 use crate::common::seeds::mix;
-use crate::settings::extras::ExperimentExtras;
-use crate::settings::spec::{Backend, Fresh, Order, Spec};
+use crate::settings::spec::{Backend, Experiment, Fresh, Order};
 use rand::SeedableRng;
 use rand::seq::SliceRandom;
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// The cells in the order of the round with this number, from 1. `repeats` is that of the run.
-pub fn round(spec: &Spec, cells: Vec<Planned>, number: u32, repeats: u32) -> Vec<Planned> {
+pub fn round(spec: &Experiment, cells: Vec<Planned>, number: u32, repeats: u32) -> Vec<Planned> {
     let by_default = if repeats > 1 { Order::Shuffled } else { Order::Listed };
     let is_shuffled = spec.order.unwrap_or(by_default) == Order::Shuffled;
     let mut round = group(cells, is_shuffled);
@@ -22,8 +21,8 @@ pub fn round(spec: &Spec, cells: Vec<Planned>, number: u32, repeats: u32) -> Vec
 }
 
 /// Priming takes minutes, so a primed cluster serves all its repeats.
-pub fn for_priming(spec: &Spec, extras: &ExperimentExtras, trials: Vec<Planned>) -> Vec<Planned> {
-    let is_primed = extras.prime_s > 0.0 && spec.cluster.fresh != Fresh::PerTrial;
+pub fn for_priming(spec: &Experiment, trials: Vec<Planned>) -> Vec<Planned> {
+    let is_primed = spec.prime_s > 0.0 && spec.cluster.fresh != Fresh::PerTrial;
     if is_primed { group(trials, false).concat() } else { trials }
 }
 
@@ -59,9 +58,9 @@ impl Plan {
                     trials.push(self.seeded(trial, 0));
                 }
             }
-            for_priming(&self.spec, &self.extras, trials)
+            for_priming(&self.spec, trials)
         };
-        self.extras.added_repeats.iter().map(batch).collect()
+        self.spec.added_repeats.iter().map(batch).collect()
     }
 
     /// Its own trials, and then the added ones.

@@ -62,7 +62,6 @@ fn fingerprint(trial: &Planned) -> u64 {
     });
     let mut settings = BTreeMap::new();
     add_leaves("", &all, &mut settings);
-    add_leaves("load.", &json!(trial.extras.load), &mut settings);
     settings.retain(|path, _| is_world(path));
     // Servers that outlive a trial would have the requests of the next choice in their caches.
     let keeps_servers = cluster.fresh != Fresh::PerTrial || !trial.is_started();

@@ -1,7 +1,7 @@
 //! Whether a trial has shared counts, and how its store keeps them.
 
 use super::Planned;
-use crate::settings::spec::{LoadMode, Spec};
+use crate::settings::spec::{Experiment, LoadMode};
 use quorate_workloads::Workload;
 
 /// Keys that begin with this are counts. A workload inherits it from `base: shared_count`.
@@ -17,7 +17,7 @@ pub fn needs_tallies(planned: &Planned) -> bool {
 }
 
 /// Why this workload cannot run in this experiment, if it is a shared count.
-pub fn problem(spec: &Spec, workload: &Workload) -> Option<&'static str> {
+pub fn problem(spec: &Experiment, workload: &Workload) -> Option<&'static str> {
     if !is_used_by(workload) {
         None
     } else if spec.load.mode == LoadMode::Open {

@@ -5,9 +5,8 @@ use super::carts::Carts;
 use super::shared_count::needs_tallies;
 use crate::common::error::SpecError;
 use crate::settings::axes::path;
-use crate::settings::extras::{ExperimentExtras, Stage};
 use crate::settings::parse::Source;
-use crate::settings::spec::{Backend, LoadMode, Phases, Spec, WorkloadRef};
+use crate::settings::spec::{Backend, Experiment, LoadMode, Phases, Stage, WorkloadRef};
 use quorate_workloads::{Proportions, Workload};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -17,7 +16,7 @@ const OUTSTANDING: u32 = 64;
 
 /// Replaces the settings under `cluster` by those that existing servers tell. Returns a note if
 /// that changes any.
-pub fn learn(source: &Source, spec: &mut Spec) -> Result<Option<String>, SpecError> {
+pub fn learn(source: &Source, spec: &mut Experiment) -> Result<Option<String>, SpecError> {
     if spec.backend == Backend::Simulation {
         return Ok(None);
     }
@@ -48,7 +47,7 @@ fn changes(path: &str, old: &Value, new: &Value) -> Vec<String> {
 }
 
 /// Leaves what decides the records, so that the file of a run can also load them.
-pub fn reduce_to_loading(spec: &mut Spec, extras: &mut ExperimentExtras) {
+pub fn reduce_to_loading(spec: &mut Experiment) {
     let of_records =
         |axis: &str| ["target", "workload", "records"].iter().any(|it| path(axis).starts_with(it));
     spec.matrix.0.retain(|(axis, _)| of_records(axis));
@@ -57,8 +56,9 @@ pub fn reduce_to_loading(spec: &mut Spec, extras: &mut ExperimentExtras) {
         "How fast are the records loaded, before failed inserts are repeated?".to_string();
     (spec.answer, spec.expect, spec.targets, spec.measure) = Default::default();
     (spec.repeats, spec.retry_disturbed, spec.noise_floor) = (1, 0, false);
-    (spec.load.shape, spec.load.read_back, extras.figures, extras.prime_s) = Default::default();
-    (extras.load, extras.exclude, extras.targets_window) = Default::default();
+    (spec.load.shape, spec.load.read_back, spec.figures, spec.prime_s) = Default::default();
+    spec.load = spec.load.without_habits();
+    (spec.exclude, spec.targets_window) = Default::default();
     spec.phases = Phases { settle_s: 0.0, warm_up_s: 0.0, measure_s: 86_400.0 };
     let has_threads =
         matches!(&spec.workload, WorkloadRef::Inline(it) if it.contains_key("client"));
@@ -69,7 +69,7 @@ pub fn reduce_to_loading(spec: &mut Spec, extras: &mut ExperimentExtras) {
 }
 
 /// Makes the workload one insert for each record.
-pub fn insert_all(spec: &Spec, workload: &mut Workload) {
+pub fn insert_all(spec: &Experiment, workload: &mut Workload) {
     workload.proportions =
         Proportions { read: 0.0, update: 0.0, insert: 1.0, ..Default::default() };
     (workload.later, workload.ttl_s) = Default::default();

@@ -9,7 +9,7 @@ use quorate_strategies::internal::{AnyChoice, has_outside};
 impl Planned {
     /// Those of its clients, and those of its nodes if the experiment starts ours.
     pub fn strategies(&self) -> Vec<AnyChoice> {
-        let (target, load) = (self.target.build(), &self.extras.load);
+        let (target, load) = (self.target.build(), &self.load);
         let mut all = Vec::new();
         if !target.is_other() && !target.is_external() {
             all = self.cluster.config().chosen_strategies();

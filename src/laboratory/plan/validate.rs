@@ -16,11 +16,10 @@ pub use self::repairs::repairs;
 use super::Planned;
 use crate::common::error::SpecError;
 use crate::settings::axes::Matrix;
-use crate::settings::extras::Experiment;
 use crate::settings::faults::Fault;
 use crate::settings::faults::node::Node;
 use crate::settings::parse::{Source, unknown};
-use crate::settings::spec::{Backend, Load, LoadMode, MeasureKind, RouteSpec, Spec};
+use crate::settings::spec::{Backend, Experiment, Load, LoadMode, MeasureKind, RouteSpec};
 use crate::settings::target::Targets;
 use crate::settings::{centers, hosts};
 use quorate_config::ReadFanout;
@@ -33,7 +32,7 @@ use quorate_workloads::values::STAMP_BYTES;
 use quorate_workloads::{Distribution, Kind, Workload};
 
 /// What holds for the experiment as a whole.
-pub fn whole(source: &Source, spec: &Spec) -> Result<(), SpecError> {
+pub fn whole(source: &Source, spec: &Experiment) -> Result<(), SpecError> {
     let named = !spec.name.is_empty()
         && spec.name.len() <= 64
         && spec
@@ -58,7 +57,7 @@ pub fn whole(source: &Source, spec: &Spec) -> Result<(), SpecError> {
 /// What holds for one cell of the matrix.
 pub fn cell(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     workload: &Workload,
     axes: &Matrix,
     doubts: &mut Doubts,
@@ -69,7 +68,7 @@ pub fn cell(
     compaction(source, spec, axes)?;
     inputs::check(spec, workload).map_err(|it| source.error(&axes.place("workload"), it))?;
     target(source, spec, workload, axes)?;
-    spec.target.build().check(&spec.closed(), workload).map_err(|it| refuse(source, axes, it))?;
+    spec.target.build().check(spec, workload).map_err(|it| refuse(source, axes, it))?;
     followed(source, spec, axes)?;
     world(source, spec, axes)?;
     doubts.note(simulated_engines(source, spec, axes))?;
@@ -138,14 +137,18 @@ pub fn fields(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), S
 }
 
 /// Returns a note on the pairs of data centres that may lack a link, and do.
-pub fn links(source: &Source, spec: &Spec, axes: &Matrix) -> Result<Option<String>, SpecError> {
+pub fn links(
+    source: &Source,
+    spec: &Experiment,
+    axes: &Matrix,
+) -> Result<Option<String>, SpecError> {
     centers::check_pairs(spec, source.is_of_a_run()).map_err(|it| refuse(source, axes, it))
 }
 
 /// Only sorted tables are compacted. A strategy that stands beside an axis of engines is for the
 /// cells that have them; where it is what tells cells apart, those without tables would be twins.
-fn compaction(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
-    let Spec { cluster, .. } = spec;
+fn compaction(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), SpecError> {
+    let Experiment { cluster, .. } = spec;
     let chosen = cluster.strategies.compaction != Default::default();
     if !chosen || matches!(cluster.engine, quorate_config::EngineConfig::Lsm(_)) {
         return Ok(());
@@ -170,7 +173,7 @@ fn compaction(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecErr
 /// What only our own nodes can do, or have done to them.
 fn target(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     workload: &Workload,
     axes: &Matrix,
 ) -> Result<(), SpecError> {
@@ -234,7 +237,7 @@ fn target(
 }
 
 /// A trial must not be named after a setting that its store does not have.
-fn followed(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
+fn followed(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), SpecError> {
     let target = spec.target.build();
     let has_its_nodes = !target.is_external() && spec.servers() == spec.cluster.nodes;
     let is_ignored =
@@ -252,7 +255,7 @@ fn followed(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError
 }
 
 /// The network and the disks of a simulation. Where some cells run in processes, those go without.
-fn world(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
+fn world(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), SpecError> {
     if spec.binary.is_some() && spec.backend == Backend::Simulation {
         let message = "this program simulates the nodes itself; allowed: on real processes";
         return Err(source.error(&axes.place("binary"), message));
@@ -275,7 +278,7 @@ fn world(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
 }
 
 /// Of an engine the simulation takes only when it syncs.
-fn simulated_engines(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
+fn simulated_engines(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), SpecError> {
     let is_of_engines = |axis: &&String| {
         let name = axis.strip_prefix("cluster.").unwrap_or(axis);
         name.starts_with("strategies.compaction")
@@ -334,7 +337,7 @@ pub fn prefixes(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(),
     Ok(())
 }
 
-fn load(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
+fn load(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), SpecError> {
     let Load { mode, rate, outstanding, shape, levels, .. } = &spec.load;
     for (index, part) in shape.iter().enumerate() {
         let block = format!("load.shape[{index}]");
@@ -378,7 +381,7 @@ fn load(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
 fn check_measure(
     source: &Source,
     index: usize,
-    spec: &Spec,
+    spec: &Experiment,
     workload: &Workload,
 ) -> Result<(), Refusal> {
     let field = format!("measure[{index}]");
@@ -438,7 +441,7 @@ fn check_measure(
 }
 
 /// What those measures need that judge the history of a trial.
-fn history_fits(spec: &Spec, workload: &Workload, wanted: MeasureKind) -> Result<(), String> {
+fn history_fits(spec: &Experiment, workload: &Workload, wanted: MeasureKind) -> Result<(), String> {
     if workload.ttl_s.is_some() {
         let message = "a value that has expired looks like a lost one; allowed: workloads without \
                        `ttl_s`";

@@ -5,7 +5,7 @@ use super::{pace, shared_count, traces};
 use crate::common::error::SpecError;
 use crate::settings::axes::Matrix;
 use crate::settings::parse::Source;
-use crate::settings::spec::{MOST_RECORDS, Spec, WorkloadRef};
+use crate::settings::spec::{Experiment, MOST_RECORDS, WorkloadRef};
 use quorate_report::trial::Mode;
 use quorate_schema::yaml;
 use quorate_schema::yaml::Malformed;
@@ -13,7 +13,7 @@ use quorate_workloads::Workload;
 use serde_json::Value;
 
 /// Puts the contents of workloads that are files in the place of their paths.
-pub fn hold(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
+pub fn hold(source: &Source, spec: &mut Experiment) -> Result<(), SpecError> {
     let held = |name: &str, field: &str| -> Result<Option<Value>, SpecError> {
         if Workload::named(name).is_ok() && !source.folder().join(name).is_file() {
             return Ok(None);
@@ -52,7 +52,7 @@ fn locate(source: &Source, trace: Option<&mut Value>) -> Result<(), String> {
 }
 
 /// The cell as another build gets it. That build finds the load of a trace itself.
-pub fn for_other_build(cell: &Spec, workload: &Workload) -> Spec {
+pub fn for_other_build(cell: &Experiment, workload: &Workload) -> Experiment {
     let mut spec = cell.clone();
     match &workload.trace {
         Some(trace) => spec.load.rate = spec.load.rate.filter(|_| trace.speed.is_none()),
@@ -66,7 +66,7 @@ pub fn for_other_build(cell: &Spec, workload: &Workload) -> Spec {
 
 /// The workload, sized for this experiment's records and its expected number of operations. A cell
 /// without a load gets that of the workload.
-pub fn resolve(source: &Source, spec: &mut Spec, axes: &Matrix) -> Result<Workload, Refusal> {
+pub fn resolve(source: &Source, spec: &mut Experiment, axes: &Matrix) -> Result<Workload, Refusal> {
     let path = axes.place("workload");
     let refused = |message: String| source.error(&path, message);
     let mut workload = match &mut spec.workload {

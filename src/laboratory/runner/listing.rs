@@ -44,7 +44,7 @@ pub fn announce(Context { plan, fleet, progress, .. }: Context, done: usize) {
     progress.say(&format!("{}: {}", spec.name, spec.question));
     let done = Some(done).filter(|done| *done > 0);
     let done = done.map_or(String::new(), |done| format!(" in all; already measured: {done}"));
-    let primes = plan.extras.prime_s > 0.0;
+    let primes = plan.spec.prime_s > 0.0;
     let priming = if primes { " plus priming" } else { "" };
     progress.say(&format!("{number} {what}, {expected}{priming}{done}"));
     plan.notes.iter().for_each(|note| progress.say(note));

@@ -64,7 +64,7 @@ impl<'a> Record<'a> {
     pub fn resume(&mut self, dir: &Path) -> Result<usize, Error> {
         let (mut writer, trials) = reopen_record(dir, &self.info).map_err(failed)?;
         let (plan, spec) = (self.context.plan, read_spec(dir).map_err(failed)?);
-        if Design::of(&spec).added_repeats.len() < plan.extras.added_repeats.len() {
+        if Design::of(&spec).added_repeats.len() < plan.spec.added_repeats.len() {
             extend(&mut writer, &setup::spelled_out(plan)).map_err(failed)?;
         }
         (self.writer, self.findings.all) = (Some(writer), read_findings(dir).map_err(failed)?);

@@ -8,10 +8,9 @@ use crate::plan::effective::{effective, leaves, settings};
 use crate::plan::validate::has_kind;
 use crate::plan::{Plan, Planned};
 use crate::settings::axes;
-use crate::settings::extras::Experiment;
 use crate::settings::faults::{Fault, Partition, Shape};
 use crate::settings::python::Paths;
-use crate::settings::spec::{Backend, ClusterSpec, Load};
+use crate::settings::spec::{Backend, ClusterSpec, Experiment, Load};
 use crate::stores::promises::promises;
 use quorate_faults::Delay;
 use quorate_report::number;
@@ -95,8 +94,7 @@ fn unnamed_type(planned: &Planned) -> Option<String> {
 /// The experiment as `spec.yaml` has it. The values of an axis stay as they were written, since
 /// they name the trials; comments spell them out.
 pub(super) fn spelled_out(plan: &Plan) -> String {
-    let mut experiment = Experiment::new(plan.spec.clone(), plan.extras.clone());
-    experiment.extras.python = Paths::saved();
+    let experiment = json!(Experiment { python: Paths::saved(), ..plan.spec.clone() });
     let mut text = serde_yaml::to_string(&experiment).expect("a specification is YAML");
     for (axis, values) in &plan.spec.matrix.0 {
         let pointer = format!("/{}", axes::path(axis).replace('.', "/"));
@@ -161,8 +159,8 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
     if is_virtual && planned.cell.mode != Mode::Idle {
         facts.push(format!("clients {ONE_WAY_US} µs from every node"));
     }
-    let (network, disk, no_extras) = Default::default();
-    let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default(), &no_extras);
+    let (network, disk) = Default::default();
+    let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default());
     let tells = |setting: &(String, String)| match setting.0.as_str() {
         "network.delay" => is_virtual,
         "network.ordered" => is_virtual && !matches!(planned.network.delay, Delay::Constant { .. }),

@@ -1,7 +1,7 @@
 //! The `matrix` of an experiment: a list of values for each axis, and the field that an axis sets.
 
-use super::extras::Experiment;
 use super::parse::{Source, path_of, set, unknown};
+use super::spec::Experiment;
 use crate::common::error::SpecError;
 use quorate_report::trial::{BACKEND_LABEL, TARGET_LABEL};
 use quorate_schema::yaml;

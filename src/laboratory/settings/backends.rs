@@ -7,7 +7,7 @@
 //! ```
 
 use super::parse::{Source, set};
-use super::spec::{Backend, Phases, Spec};
+use super::spec::{Backend, Experiment, Phases};
 use crate::common::error::SpecError;
 use quorate_report::trial::BACKEND_LABEL;
 use serde::Deserialize;
@@ -26,7 +26,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    pub fn of(spec: &Spec, backend: Backend) -> Settings {
+    pub fn of(spec: &Experiment, backend: Backend) -> Settings {
         let axes = spec.matrix.0.iter().filter(|(axis, _)| axis == BACKEND_LABEL);
         let given = axes.flat_map(|(_, values)| values).find_map(|it| it.get(backend.name()));
         // `apply` has refused invalid ones.
@@ -34,8 +34,8 @@ impl Settings {
     }
 }
 
-impl Spec {
-    pub(crate) fn phases_on(&self, backend: Backend) -> Phases {
+impl Experiment {
+    pub fn phases_on(&self, backend: Backend) -> Phases {
         let measure_s = Settings::of(self, backend).measure_s.unwrap_or(self.phases.measure_s);
         Phases { measure_s, ..self.phases }
     }

@@ -1,7 +1,7 @@
 //! The data centres of an experiment: their names, their nodes and the links between them.
 
 use super::faults::node::Node;
-use super::spec::{ClusterSpec, MeasureKind, Spec};
+use super::spec::{ClusterSpec, Experiment, MeasureKind};
 use quorate_api::Level;
 use quorate_config::Replication;
 use quorate_faults::duration::{DURATION, parse_duration};
@@ -117,7 +117,10 @@ impl Links {
 
 /// Refuses links that leave out a pair which requests cross: clients choose coordinators in their
 /// own data centre. Returns a note on other pairs. `is_recorded`: a run must stay as it was.
-pub(crate) fn check_pairs(spec: &Spec, is_recorded: bool) -> Result<Option<String>, OutOfRange> {
+pub(crate) fn check_pairs(
+    spec: &Experiment,
+    is_recorded: bool,
+) -> Result<Option<String>, OutOfRange> {
     let (centers, home) = (spec.cluster.centers(), spec.load.data_center.as_ref());
     let missing = Links::of(&spec.cluster).missing(&centers);
     let names = Vec::from_iter(missing.iter().map(|[a, b]| format!("{a}-{b}"))).join(", ");
@@ -137,7 +140,7 @@ pub(crate) fn known(centers: &[String]) -> String {
 }
 
 /// Refuses names, links and replicas that do not fit the data centres.
-pub(crate) fn check(spec: &Spec) -> Result<(), OutOfRange> {
+pub(crate) fn check(spec: &Experiment) -> Result<(), OutOfRange> {
     let (cluster, centers) = (&spec.cluster, spec.cluster.centers());
     let refuse =
         |found: &str, allowed: &str| Err(OutOfRange::new("cluster.locations", found, allowed));

@@ -1,45 +1,16 @@
 //! What an experiment says under `load` about its clients: their patience, their pauses, what they
 //! read, and their groups.
 
-use super::spec::WorkloadRef;
+use super::spec::{Load, WorkloadRef};
 use quorate_faults::Delay;
 use quorate_strategies::{Choice, Retry};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// More fields of `load`.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(default)]
-#[non_exhaustive]
-pub struct LoadExtras {
-    /// How long a client waits for each request. Default: as long as `cluster.timing` lets a node.
-    #[schemars(range(min = 1, max = 60_000))]
-    pub timeout_ms: Option<u32>,
-    /// Whether requests carry `timeout_ms`. If not, the store goes on with requests that their
-    /// clients have abandoned. Default: true.
-    pub propagate_timeout: Option<bool>,
-    /// Whether and when a failed operation is repeated. Default: `none`.
-    pub retry: Option<Choice<Retry>>,
-    /// Whether to repeat a write that may have taken effect. Default: true, but increments need an
-    /// explicit value, because they could then count twice.
-    pub retry_unknown: Option<bool>,
-    /// Pause of each client of a closed loop between two operations.
-    pub think: Option<Delay>,
-    /// Distinct keys that each read asks for at once. It ends with the last answer. Default: 1.
-    #[schemars(range(min = 1, max = 1_000))]
-    pub keys_per_read: Option<u32>,
-    /// Share of the keys of reads that were never written. Default: 0.
-    #[schemars(range(min = 0, max = 1))]
-    pub missing_share: Option<f64>,
-    /// Groups of clients by name, each with its own results. Together they make up the load.
-    pub groups: BTreeMap<String, ClientGroup>,
-}
-
 /// A group of clients. It takes from `load` whatever it does not set.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct ClientGroup {
     /// Its mix and key distribution: `a` to `f`, `mixgraph`, or a map. The records are always those
     /// of the experiment's `workload`.
@@ -77,18 +48,38 @@ pub struct ClientGroup {
     pub missing_share: Option<f64>,
 }
 
-impl LoadExtras {
+impl Load {
     /// The settings that apply to one of its groups.
-    pub(crate) fn of_group(&self, group: &ClientGroup) -> LoadExtras {
-        LoadExtras {
+    pub(crate) fn of_group(&self, group: &ClientGroup) -> Load {
+        Load {
             timeout_ms: group.timeout_ms.or(self.timeout_ms),
             retry: group.retry.clone().or_else(|| self.retry.clone()),
             think: group.think.or(self.think),
             keys_per_read: group.keys_per_read.or(self.keys_per_read),
             missing_share: group.missing_share.or(self.missing_share),
             groups: BTreeMap::new(),
-            ..*self
+            ..self.clone()
         }
+    }
+
+    /// The same load from clients that wait, retry, pause, read and form groups as in `other`.
+    pub(crate) fn with_habits_of(&self, other: &Load) -> Load {
+        Load {
+            timeout_ms: other.timeout_ms,
+            propagate_timeout: other.propagate_timeout,
+            retry: other.retry.clone(),
+            retry_unknown: other.retry_unknown,
+            think: other.think,
+            keys_per_read: other.keys_per_read,
+            missing_share: other.missing_share,
+            groups: other.groups.clone(),
+            ..self.clone()
+        }
+    }
+
+    /// The same load from clients that only send each operation once.
+    pub(crate) fn without_habits(&self) -> Load {
+        self.with_habits_of(&Load::default())
     }
 
     /// Whether an operation may have more than one attempt. Groups are not considered.

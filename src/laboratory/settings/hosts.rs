@@ -1,9 +1,8 @@
 //! The fields `hosts`, `launcher`, `place` and `with_hosts`.
 
-use super::extras::Experiment;
 use super::launcher::Launcher;
 use super::parse::Source;
-use super::spec::{Backend, Spec};
+use super::spec::{Backend, Experiment};
 use crate::common::error::SpecError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -14,7 +13,6 @@ use std::net::IpAddr;
 /// other role.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Place {
     /// Hosts for the nodes, used round-robin. Default: all.
     pub nodes: Vec<HostRef>,
@@ -25,7 +23,6 @@ pub struct Place {
 /// A host's name, or its position in the list of hosts, from 1.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged, expecting = "invalid host; allowed: a name, or a position in `hosts`")]
-#[non_exhaustive]
 pub enum HostRef {
     Position(usize),
     Name(String),
@@ -89,7 +86,7 @@ impl Place {
     }
 }
 
-impl<F> Spec<F> {
+impl Experiment {
     /// Whether the trials run on agents that a launcher starts.
     pub fn uses_hosts(&self) -> bool {
         !self.hosts.is_empty() || self.launcher.is_some()
@@ -118,7 +115,7 @@ impl<F> Spec<F> {
 }
 
 /// Checks what can be checked without starting a launcher.
-pub(crate) fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
+pub(crate) fn check(source: &Source, spec: &Experiment) -> Result<(), SpecError> {
     let hosts = entries(&spec.hosts).map_err(|why| source.error("hosts", why))?;
     if spec.uses_hosts() {
         let launcher = Launcher::parse(spec.launcher.as_deref(), !hosts.is_empty());

@@ -7,7 +7,6 @@ pub mod axes;
 pub mod backends;
 pub mod centers;
 pub mod clients;
-pub mod extras;
 pub mod faults;
 pub mod hosts;
 pub mod launcher;
@@ -17,3 +16,9 @@ pub mod python;
 pub mod secrets;
 pub mod spec;
 pub mod target;
+
+/// A field is written only if it differs from its default, so that earlier releases can read a file
+/// that does not use it.
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}

@@ -1,11 +1,16 @@
 //! What an experiment says under `load`: how requests are offered, and what they ask of the store.
 
+use super::clients::ClientGroup;
+use super::is_default;
 use quorate_api::Level;
+use quorate_faults::Delay;
 use quorate_report::trial::Mode;
+use quorate_strategies::{Choice, Retry};
 use quorate_workloads::shape::mean_factor;
 use quorate_workloads::{Kind, Shape};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Load generator settings.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -43,6 +48,36 @@ pub struct Load {
     /// Consistency level per operation type. Default: the cluster's levels.
     #[serde(skip_serializing_if = "Levels::is_empty")]
     pub levels: Levels,
+    /// How long a client waits for each request. Default: as long as `cluster.timing` lets a node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 60_000))]
+    pub timeout_ms: Option<u32>,
+    /// Whether requests carry `timeout_ms`. If not, the store goes on with requests that their
+    /// clients have abandoned. Default: true.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub propagate_timeout: Option<bool>,
+    /// Whether and when a failed operation is repeated. Default: `none`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub retry: Option<Choice<Retry>>,
+    /// Whether to repeat a write that may have taken effect. Default: true, but increments need an
+    /// explicit value, because they could then count twice.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub retry_unknown: Option<bool>,
+    /// Pause of each client of a closed loop between two operations.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub think: Option<Delay>,
+    /// Distinct keys that each read asks for at once. It ends with the last answer. Default: 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000))]
+    pub keys_per_read: Option<u32>,
+    /// Share of the keys of reads that were never written. Default: 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 1))]
+    pub missing_share: Option<f64>,
+    /// Groups of clients by name, each with its own results. Together they make up the load.
+    #[serde(skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = {}))]
+    pub groups: BTreeMap<String, ClientGroup>,
 }
 
 impl Default for Load {
@@ -59,6 +94,14 @@ impl Default for Load {
             context: ContextUse::None,
             read_back: None,
             levels: Levels::default(),
+            timeout_ms: None,
+            propagate_timeout: None,
+            retry: None,
+            retry_unknown: None,
+            think: None,
+            keys_per_read: None,
+            missing_share: None,
+            groups: BTreeMap::new(),
         }
     }
 }

@@ -1,17 +1,17 @@
-//! From a file and the command line's `--set` to a [`Spec`], with errors that say file, line and
-//! field.
+//! From a file and the command line's `--set` to an [`Experiment`], with errors that say file,
+//! line and field.
 
 pub use quorate_schema::unknown;
 
 use super::axes;
-use super::extras::{Experiment, ExperimentExtras};
 use super::python::Paths;
-use super::spec::{ClusterSpec, Load, LoadMode, Phases, Spec};
+use super::spec::{ClusterSpec, Experiment, Load, LoadMode, Phases};
 use crate::common::error::SpecError;
 use quorate_config::Strategies;
+use quorate_report::internal::Search;
 use quorate_schema::text::read_file;
-use quorate_schema::yaml;
 use quorate_schema::yaml::{Malformed, place};
+use quorate_schema::{fields, of, yaml};
 use quorate_workloads::Workload;
 use quorate_workloads::trace::Trace;
 use serde_json::{Value, json};
@@ -176,7 +176,7 @@ impl Source {
     pub(crate) fn experiment(&self, value: Value, origin: &str) -> Result<Experiment, SpecError> {
         // Through YAML, so that messages name fields and near names as they do for the file.
         let text = serde_yaml::to_string(&value).expect("a value tree is always YAML");
-        Experiment::from_yaml(&text).map_err(|error| {
+        yaml::read(&text).map_err(|error| {
             let Malformed { field, message, .. } = Malformed::new(&text, &error);
             let message = misplaced(&error).unwrap_or(message);
             let field = if field.is_empty() { origin.to_string() } else { field };
@@ -195,7 +195,8 @@ impl Source {
 /// Reads the whole experiment; `settings` are `path=value`, applied in order.
 pub fn read_experiment(source: &Source, settings: &[String]) -> Result<Experiment, SpecError> {
     Paths::named(source, settings).require(source)?;
-    let mut spec = Experiment::from_yaml(&source.text).map_err(|error| source.malformed(&error))?;
+    let mut spec: Experiment =
+        yaml::read(&source.text).map_err(|error| source.malformed(&error))?;
     // JSON, through which settings and axes go, would take it for a rate that is missing.
     if let Some(rate) = spec.load.rate.filter(|rate| !rate.is_finite()) {
         let message = format!("found {rate}; allowed: operations per second above 0");
@@ -213,7 +214,7 @@ pub fn read_experiment(source: &Source, settings: &[String]) -> Result<Experimen
         }
     }
     let spec = source.with_settings(spec, settings)?;
-    spec.extras.python.require(source).map(|()| spec)
+    spec.python.require(source).map(|()| spec)
 }
 
 /// What is wrong with a field that stands at the top, but belongs into a block.
@@ -233,12 +234,13 @@ pub fn path_of(field: &str) -> Option<String> {
     let load = Load { rate: Some(1.0), outstanding: Some(1), ..Load::default() };
     let mut blocks = json!({
         "cluster": ClusterSpec::default(), "load": load, "phases": Phases::default(),
-        "matrix": {"operations": []}
+        "matrix": {"operations": []}, "search": Search::default()
     });
-    // Its default is not written.
+    // These are not written while they have their defaults.
     blocks["cluster"]["strategies"]["selection"] = json!(Strategies::default().selection);
-    let extras = json!(ExperimentExtras::default());
-    let mut queue = VecDeque::from([&blocks, &extras].map(|it| (String::new(), it)));
+    let habits = fields(of::<Load>().as_value()).into_iter().map(|it| it.name);
+    habits.skip_while(|it| *it != "timeout_ms").for_each(|it| blocks["load"][it] = Value::Null);
+    let mut queue = VecDeque::from([(String::new(), &blocks)]);
     while let Some((path, block)) = queue.pop_front() {
         for (name, value) in block.as_object().into_iter().flatten() {
             let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
@@ -252,7 +254,7 @@ pub fn path_of(field: &str) -> Option<String> {
 }
 
 /// Refuses a setting that no trial would have.
-fn overruled(spec: &Spec, setting: &str) -> Result<(), SpecError> {
+fn overruled(spec: &Experiment, setting: &str) -> Result<(), SpecError> {
     let refuse = |message: String| {
         let (file, field) = (format!("--set {setting}"), String::new());
         Err(SpecError { file, line: None, field, message })
@@ -289,7 +291,7 @@ fn overruled(spec: &Spec, setting: &str) -> Result<(), SpecError> {
 
 /// How to set a field of one strategy or engine, if an axis has others. Another axis would give
 /// the field to all of them.
-fn within_values(spec: &Spec, axis: &str, field: &str, value: &str) -> Option<String> {
+fn within_values(spec: &Experiment, axis: &str, field: &str, value: &str) -> Option<String> {
     let path = axes::path(axis);
     let steps: Vec<&str> = path.split('.').collect();
     if !matches!(steps[..], ["target"] | ["cluster", "engine"] | ["cluster", "strategies", _]) {

@@ -6,7 +6,6 @@ use serde_json::Value;
 
 /// Credentials that the runner has read, on their way to the load generators.
 #[derive(Clone, Default, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Secrets {
     credentials: Value,
     /// They must not be used to create a table.

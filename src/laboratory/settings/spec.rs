@@ -5,13 +5,17 @@ pub use super::offer::{Arrivals, ContextUse, Levels, Load, LoadMode, RouteSpec};
 pub use quorate_report::measure::MeasureKind;
 
 use super::axes::Matrix;
-use super::faults::{Fault, closed};
+use super::faults::Fault;
 use super::hosts::Place;
+use super::is_default;
+use super::python::Paths;
 use super::target::TargetChoice;
 use quorate_config::{
     ClusterConfig, Limits, Profile, RedisCounts, RedisMulti, Replication, Strategies, Timing,
 };
 use quorate_report::answer::{Conditions, Wanted};
+use quorate_report::internal::{Axes, Search, Span};
+use quorate_report::plot::Description;
 use quorate_report::trial::{PROCESSES, SIMULATION, Target};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_strategies::Topology;
@@ -23,9 +27,7 @@ use std::collections::BTreeMap;
 /// An experiment: a question, a cluster and a load.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(bound = "F: JsonSchema + Serialize")]
-// `F` is another type only in the released API, whose enum of faults is closed.
-pub struct Spec<F = Fault> {
+pub struct Experiment {
     /// Name of the results folder: lower-case letters, digits, `-` and `_`.
     pub name: String,
     /// The question in one sentence; printed above the answer.
@@ -66,7 +68,7 @@ pub struct Spec<F = Fault> {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub with_hosts: Option<Map<String, Value>>,
     /// The store to measure. Default: `quorate`.
-    #[serde(default, skip_serializing_if = "is_quorate")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub target: TargetChoice,
     #[serde(default)]
     pub cluster: ClusterSpec,
@@ -106,7 +108,7 @@ pub struct Spec<F = Fault> {
     pub retry_disturbed: u32,
     /// Run an A/A test: measure the first choice under two names, and ignore differences smaller
     /// than theirs.
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub noise_floor: bool,
     /// Vary the partitioning `seed` per repeat and load, so that results do not depend on one token
     /// placement. Default: true in simulation or if partitionings are compared, unless the
@@ -121,8 +123,8 @@ pub struct Spec<F = Fault> {
     #[serde(default)]
     pub targets: Vec<Target>,
     /// Faults to inject during each measured phase.
-    #[serde(default = "Vec::<F>::new")]
-    pub faults: Vec<F>,
+    #[serde(default)]
+    pub faults: Vec<Fault>,
     /// Run only trials that match these `name=value` filters, as with `--only`. Filters with the
     /// same name are alternatives.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -130,28 +132,60 @@ pub struct Spec<F = Fault> {
     /// Measurements to take in addition to latency.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measure: Vec<MeasureKind>,
+    /// A Python file with strategies, or a list of them, relative to this file. Needs the Python
+    /// package.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = []))]
+    pub python: Paths,
+    /// Each disk serves one read at a time, so that reads queue for it; simulation only. Otherwise
+    /// all reads overlap.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = false))]
+    pub serial_reads: bool,
+    /// Combinations of the axes that do not run. Each is a list of filters, as under `only`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = []))]
+    pub exclude: Vec<Vec<String>>,
+    /// Figures to draw before the automatic ones, with the options of `quorate plot`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = []))]
+    pub figures: Vec<Description>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = "both"))]
+    pub stage: Stage,
+    /// Before its first trial, each cluster serves the trials' workloads until its CPU time per
+    /// operation is steady, but at most for so many seconds. This warms up a JVM. 0 turns it off.
+    /// With `cluster.fresh: when_needed`, a primed cluster serves all its repeats in a row.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(range(min = 0, max = 86_400), extend("default" = 0.0))]
+    pub prime_s: f64,
+    /// Interval of the status lines on stderr; 0 turns them off. Default: 30.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 86_400))]
+    pub status_s: Option<f64>,
+    /// An axis, or a list of axes. Each combination of their values gets its own `answer`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = []))]
+    pub for_each: Axes,
+    /// The relative difference in the metric of `answer` that does not matter, such as 0.05. A
+    /// choice then wins if no other is better by more.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(range(min = 0, max = 1), extend("default" = 0.0))]
+    pub tolerance: f64,
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(extend("default" = Search::default()))]
+    pub search: Search,
+    /// The seconds of each trial in which `targets` must hold, such as `10-20s`, or `worst-5s` for
+    /// every window of 5 s. Default: the trial as a whole.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub targets_window: Option<Span>,
+    /// The repeats that each `--add-repeats` has added to a finished run.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(length(max = 20), inner(range(min = 1, max = 1_000)), extend("default" = []))]
+    pub added_repeats: Vec<u32>,
 }
 
-impl Spec {
-    /// For [`super::target::Target::check`], whose signature is released. Newer kinds of fault are
-    /// left out.
-    pub(crate) fn closed(&self) -> Spec<closed::Fault> {
-        self.clone().with_faults(self.faults.iter().filter_map(Fault::closed).collect())
-    }
-}
-
-impl<F> Spec<F> {
-    pub(crate) fn with_faults<G>(self, faults: Vec<G>) -> Spec<G> {
-        macro_rules! keeping {
-            ($($field:ident)*) => { Spec { faults, $($field: self.$field),* } };
-        }
-        keeping! {
-            name question answer expect seed backend binary hosts launcher place host_dir with_hosts
-            target cluster network disk workload records load phases matrix repeats order
-            retry_disturbed noise_floor draw_rings max_trials targets only measure
-        }
-    }
-
+impl Experiment {
     /// How many servers are started. Another store may have more or fewer than `cluster.nodes`.
     pub fn servers(&self) -> u16 {
         self.target.build().servers(self.cluster.nodes)
@@ -187,20 +221,25 @@ fn two() -> u32 {
     2
 }
 
-fn is_false(it: &bool) -> bool {
-    !it
-}
-
-fn is_quorate(it: &TargetChoice) -> bool {
-    *it == TargetChoice::default()
-}
-
 fn most_trials() -> usize {
     1_000
 }
 
 fn is_most_trials(it: &usize) -> bool {
     *it == most_trials()
+}
+
+/// Whether to load the records, to run the workload, or both.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Stage {
+    /// Load the records before the workload.
+    #[default]
+    Both,
+    /// Insert each record once into existing servers, and measure that.
+    Load,
+    /// Run the workload on records that existing servers already have.
+    Run,
 }
 
 /// How nodes are run.
@@ -304,13 +343,9 @@ pub struct ClusterSpec {
     pub redis_counts: Option<RedisCounts>,
     /// Threads that read, write and encrypt for the connections of Redis clients and of the Rust
     /// library. With 0, the thread that runs the protocol does that. Each needs a free core.
-    #[serde(skip_serializing_if = "is_zero")]
+    #[serde(skip_serializing_if = "is_default")]
     #[schemars(range(min = 0, max = 64), extend("default" = 0))]
     pub io_threads: usize,
-}
-
-fn is_zero(count: &usize) -> bool {
-    *count == 0
 }
 
 impl Default for ClusterSpec {

@@ -2,9 +2,8 @@
 //!
 //! Only the contract is here. [`crate::stores`] has the stores, and the table of their names.
 
-use super::faults::closed;
 use super::secrets::Secrets;
-use super::spec::{ClusterSpec, Load, RouteSpec, Spec};
+use super::spec::{ClusterSpec, Experiment, Load, RouteSpec};
 use quorate_api::Request;
 use quorate_client::{Route, Sink};
 use quorate_report::trial::Promise;
@@ -79,7 +78,7 @@ pub trait Target: Send + Sync {
     ///
     /// # Errors
     /// If its client cannot do what a setting asks.
-    fn check(&self, _spec: &Spec<closed::Fault>, _workload: &Workload) -> Result<(), OutOfRange> {
+    fn check(&self, _spec: &Experiment, _workload: &Workload) -> Result<(), OutOfRange> {
         Ok(())
     }
 

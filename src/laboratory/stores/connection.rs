@@ -1,12 +1,11 @@
 //! The client that the load uses. It runs on a thread of its own and retries nothing.
 
-use super::cassandra::Cassandra;
 use super::resolve;
 use crate::common::error::Error;
 use crate::generator::Tokens;
 use crate::plan::Planned;
 use crate::settings::secrets::Secrets;
-use crate::settings::target::{Member, Servers, Store, Target};
+use crate::settings::target::{Member, Servers, Store};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -40,10 +39,7 @@ impl Connection {
         secrets: Option<&Secrets>,
         to_owners: bool,
     ) -> Result<Connection, Error> {
-        let target: Box<dyn Target> = match Cassandra::for_trial(planned) {
-            Some(cassandra) => Box::new(cassandra),
-            None => planned.target.build(),
-        };
+        let target = planned.target.build();
         let addresses = match started.is_empty() {
             true => resolve(target.running()).map_err(Error::Client)?,
             false => addresses,

@@ -5,9 +5,8 @@ mod existing;
 use super::promises::durability;
 use super::{check_servers, keyring};
 use crate::generator::OPEN_LIMIT;
-use crate::settings::faults::closed;
 use crate::settings::secrets::{Secrets, pack, unpack};
-use crate::settings::spec::{ClusterSpec, RouteSpec, Spec};
+use crate::settings::spec::{ClusterSpec, Experiment, RouteSpec};
 use crate::settings::target::{Connecting, Owners, Servers, Store, Target, is_for_all};
 use quorate_api::Request;
 use quorate_client::{Client, Locality, Options, Route, Sink};
@@ -76,11 +75,7 @@ impl Target for Quorate {
         }
     }
 
-    fn check(
-        &self,
-        Spec { load, .. }: &Spec<closed::Fault>,
-        _: &Workload,
-    ) -> Result<(), OutOfRange> {
+    fn check(&self, Experiment { load, .. }: &Experiment, _: &Workload) -> Result<(), OutOfRange> {
         if self.is_external() && load.data_center.is_some() && load.route == RouteSpec::Any {
             let allowed = "`replica` or `non_replica`, in one data centre of an existing cluster";
             return Err(OutOfRange::new("load.route", "`any`", allowed));

@@ -1,7 +1,7 @@
 //! Names of the files of a run, their limit, and writing that leaves no half file.
 
 use crate::error::ReportError;
-use quorate_schema::internal::too_large;
+use quorate_schema::too_large;
 use serde::Serialize;
 use std::fs;
 use std::io::Write;

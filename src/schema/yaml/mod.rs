@@ -38,14 +38,6 @@ pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, Yaml> {
     serde_yaml::from_str_with_options(text, serde_yaml::options! { strict_booleans: true })
 }
 
-/// Like [`read`], for a type that ignores most of the text. An ignored value has no type, so a name
-/// such as `1e999` would be refused as an infinite number.
-pub(crate) fn read_part<T: DeserializeOwned>(text: &str) -> Result<T, Yaml> {
-    let policy = serde_yaml::NonFiniteFloatPolicy::AsString;
-    let options = serde_yaml::options! { strict_booleans: true, non_finite_float_policy: policy };
-    serde_yaml::from_str_with_options(text, options)
-}
-
 /// Why a text cannot be taken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Malformed {

@@ -65,7 +65,7 @@ fn item(lines: &[&str], block: Range<usize>, index: usize) -> Option<usize> {
 
 /// The path of the value at a place, both counted from 1, such as `targets[1].percentile`; of the
 /// innermost block that was found around it.
-pub fn path_at(text: &str, line: usize, column: usize) -> String {
+pub(super) fn path_at(text: &str, line: usize, column: usize) -> String {
     let lines: Vec<&str> = text.lines().collect();
     let Some(own) = line.checked_sub(1).and_then(|at| lines.get(at)) else {
         return String::new();

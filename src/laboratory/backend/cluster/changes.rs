@@ -10,36 +10,18 @@ use crate::common::error::Error;
 use crate::settings::target::Member;
 use quorate_config::NodeConfig;
 use rustix::process::Signal;
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::process::Child;
 use std::sync::Arc;
 
-/// Data that is moving. Dropping it ends the command that waits for it.
+/// Data that is moving.
 #[derive(Debug)]
-pub enum Moving {
+pub(crate) enum Move {
     /// To a node, until its log says behind this offset that it is ready. To ask it would cost it
     /// time, and hold up all faults while it is paused.
     To { log: PathBuf, offset: u64 },
     /// Away from a node: the command by which a person would take it out.
-    Away { node: u16, arguments: Vec<OsString>, log: PathBuf, command: Child },
-}
-
-impl Drop for Moving {
-    fn drop(&mut self) {
-        if let Moving::Away { command, .. } = self {
-            // It has ended already if this fails.
-            let _ = command.kill();
-            let _ = command.wait();
-        }
-    }
-}
-
-/// Like [`Moving`], but the command of a leave may run on another host.
-#[derive(Debug)]
-pub(crate) enum Move {
-    To(Moving),
     Away { node: u16, command: Process },
+    /// Between the nodes: the command that rebalances them.
     Rebalance(Process),
 }
 
@@ -54,7 +36,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If there is no free port, or if the process cannot be started.
-    pub fn join(&mut self) -> Result<Moving, Error> {
+    pub(crate) fn join(&mut self) -> Result<Move, Error> {
         let foreign = || Error::Report("only a cluster of quorate nodes can be joined".into());
         let (config, member) = (self.first.clone().ok_or_else(foreign)?, self.reserve(1)?[0]);
         let id = member.id;
@@ -68,19 +50,13 @@ impl Cluster {
             ..config
         };
         self.add_node(member, &config)?;
-        Ok(Moving::To { log: self.nodes[self.nodes.len() - 1].log.clone(), offset: 0 })
+        Ok(Move::To { log: self.nodes[self.nodes.len() - 1].log.clone(), offset: 0 })
     }
 
     /// Takes a node, counted from 1, out of the cluster.
     ///
     /// # Errors
     /// If the command cannot be started.
-    pub fn leave(&mut self, node: u16) -> Result<Moving, Error> {
-        let launch = self.leave_command(node);
-        let command = launch.start()?;
-        Ok(Moving::Away { node, arguments: launch.arguments, log: launch.log, command })
-    }
-
     pub(crate) fn begin_leave(&self, node: u16) -> Result<Move, Error> {
         let host = self.nodes[usize::from(node) - 1].host();
         Ok(Move::Away { node, command: Process::start(host, self.leave_command(node))? })
@@ -126,7 +102,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If its folder cannot be removed, or the process cannot be started.
-    pub fn replace_disk(&mut self, node: u16) -> Result<Moving, Error> {
+    pub(crate) fn replace_disk(&mut self, node: u16) -> Result<Move, Error> {
         let lost = &mut self.nodes[usize::from(node) - 1];
         let host = lost.host();
         host.wait(lost.process.number)?;
@@ -137,7 +113,7 @@ impl Cluster {
         let command = self.command(lost, ["recover", "--yes"], self.members());
         let (host, member) = (Arc::clone(lost.host()), lost.member);
         self.operator.watch(Emptied { host, member, command });
-        Ok(Moving::To { log: lost.log.clone(), offset })
+        Ok(Move::To { log: lost.log.clone(), offset })
     }
 
     /// Whether all data is where it belongs. A node that has left is stopped.
@@ -145,20 +121,9 @@ impl Cluster {
     /// # Errors
     /// If a log cannot be read, or the command cannot be started again. It must be, while another
     /// change is going on.
-    pub fn has_moved(&mut self, moving: &mut Moving) -> Result<bool, Error> {
-        match moving {
-            Moving::To { log, offset } => self.says_ready(log, offset),
-            Moving::Away { node, arguments, log, command } => {
-                let success = command.try_wait().ok().flatten().map(|it| it.success());
-                let launch = Launch::new(arguments.clone(), log.clone());
-                self.has_left(*node, success, || launch.start().map(|it| *command = it))
-            }
-        }
-    }
-
     pub(crate) fn has_ended(&mut self, moving: &mut Move) -> Result<bool, Error> {
         match moving {
-            Move::To(moving) => self.has_moved(moving),
+            Move::To { log, offset } => self.says_ready(log, offset),
             Move::Away { node, command } => {
                 self.has_left(*node, command.exit()?.map(|it| it.is_success), || command.restart())
             }

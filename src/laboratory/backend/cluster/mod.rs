@@ -32,8 +32,7 @@ use crate::stores::resolve;
 use quorate_config::{MemberConfig, NodeConfig};
 use quorate_platform::MEASURES_USAGE;
 use quorate_strategies::NodeId;
-use rustix::fd::OwnedFd;
-use rustix::process::{Pid, Signal};
+use rustix::process::Signal;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::net::SocketAddr;
@@ -69,11 +68,6 @@ pub struct Cluster {
 
 impl Cluster {
     /// Servers that run already. What those on this machine use is measured, too.
-    pub fn running(servers: &[SocketAddr]) -> Cluster {
-        let named = (1..).map(NodeId).zip(servers.iter().map(SocketAddr::to_string));
-        Cluster::default().with_existing(named.collect())
-    }
-
     pub(crate) fn with_existing(mut self, servers: Vec<(NodeId, String)>) -> Cluster {
         let process = |server: String| {
             let mut found = (!self.fleet.is_remote()).then(|| resolve(&[server]))?.ok()?;
@@ -264,13 +258,6 @@ impl Cluster {
         self.nodes.get(node as usize - 1).is_some_and(|it| it.process.signal(signal))
     }
 
-    /// A pidfd of a node, counted from 1. None if it has ended, or if the platform has no pidfds.
-    pub fn process(&mut self, node: u16) -> Option<OwnedFd> {
-        let process = &self.nodes.get(node as usize - 1)?.process;
-        let runs = matches!(process.exit(), Ok(None));
-        quorate_platform::process_descriptor(Pid::from_raw(process.pid as i32).filter(|_| runs)?)
-    }
-
     /// Starts a node that was ended, counted from 1, again on its data. No effect on one that runs.
     pub fn restart(&mut self, node: u16) -> Result<(), Error> {
         match self.nodes.get_mut(node as usize - 1) {
@@ -308,11 +295,6 @@ impl Cluster {
         let running = self.nodes.iter().filter(|node| node.runs());
         // Servers of other stores tell nothing of each other.
         running.filter(|node| node.is_ours).map(|node| (node.member.id, node.member.http))
-    }
-
-    /// Asks every node to stop and waits, so that its files are closed in order.
-    pub fn stop(mut self) {
-        self.shut_down(Signal::TERM);
     }
 
     /// Signals all nodes, and waits a while for their end.

@@ -35,13 +35,12 @@ pub(crate) struct Process {
     pub host: Arc<Host>,
     pub launch: Launch,
     pub number: u64,
-    pub pid: u32,
 }
 
 impl Process {
     pub fn start(host: &Arc<Host>, launch: Launch) -> Result<Process, Error> {
-        let (number, pid) = host.spawn(launch.clone())?;
-        Ok(Process { host: Arc::clone(host), launch, number, pid })
+        let number = host.spawn(launch.clone())?;
+        Ok(Process { host: Arc::clone(host), launch, number })
     }
 
     pub fn exit(&self) -> Result<Option<Exit>, Error> {

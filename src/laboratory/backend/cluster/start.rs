@@ -15,31 +15,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 impl Cluster {
-    /// Starts the nodes with their files in `dir` (created) and waits until each one is ready.
-    /// `fault_flag` lets them spoil their links, disks or clocks.
-    /// `stop` is asked while waiting: true ends the start with [`Error::Interrupted`].
-    pub fn start(
-        spec: &ClusterSpec,
-        seed: u64,
-        fault_flag: Option<&str>,
-        dir: &Path,
-        stop: &dyn Fn() -> bool,
-    ) -> Result<Cluster, Error> {
-        Cluster::on(&Arc::default(), dir)?.with_nodes(spec, seed, fault_flag, stop)
-    }
-
-    /// Starts the servers of another store, each with its files in a folder of its own in `dir`,
-    /// and waits until they accept connections. A store that runs already has none.
-    pub fn start_others(
-        target: &dyn Target,
-        program: &Path,
-        count: u16,
-        dir: &Path,
-        stop: &dyn Fn() -> bool,
-    ) -> Result<Cluster, Error> {
-        Cluster::on(&Arc::default(), dir)?.with_others(target, |_| Ok(program.into()), count, stop)
-    }
-
     /// A cluster without servers. `dir` is its folder on the runner.
     pub(crate) fn on(fleet: &Arc<Fleet>, dir: &Path) -> Result<Cluster, Error> {
         std::fs::create_dir_all(dir).map_err(Error::io("create", dir))?;
@@ -58,6 +33,9 @@ impl Cluster {
         self.fleet.is_remote() || !quorate_platform::tells_accounts()
     }
 
+    /// Starts the nodes, and waits until each one is ready. `fault_flag` lets them spoil their
+    /// links, disks or clocks. `stop` is asked while waiting: true ends the start with
+    /// [`Error::Interrupted`].
     pub(crate) fn with_nodes(
         mut self,
         spec: &ClusterSpec,
@@ -100,6 +78,7 @@ impl Cluster {
         Ok(())
     }
 
+    /// Starts the servers of another store, and waits until they accept connections.
     pub(crate) fn with_others(
         mut self,
         target: &dyn Target,

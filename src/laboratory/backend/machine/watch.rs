@@ -1,10 +1,8 @@
 //! What else the machine did during a trial: time that other programs and other virtual machines
 //! took, their use of disks, and waiting for a processor.
 
-use crate::settings::spec::Spec;
 use quorate_platform::{CpuCounters, cpu_counters, process_name, process_table};
-use quorate_report::internal::{Condition, Goal};
-use quorate_report::trial::{MachineUse, Mode, ScheduleLag};
+use quorate_report::trial::MachineUse;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
@@ -14,10 +12,6 @@ const UNSEEN: f64 = 0.2;
 const OWN_THREADS: f64 = 8.0;
 /// The parent of the kernel's threads. What they do is everybody's.
 const KERNEL: u32 = 2;
-/// A load that is late by this share of a limit has made the latencies itself.
-const LATE: f64 = 0.1;
-/// The same where no limit says what matters, in milliseconds.
-const LATE_MS: f64 = 2.0;
 
 /// What processes have used, together with their children that have ended (proc(5), stat and io).
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -125,36 +119,9 @@ fn used_by_others(processes: &BTreeMap<u32, (u32, Used)>, ours: &[u32]) -> Used 
     })
 }
 
-/// The lag that is small beside the limits of an experiment, in milliseconds.
-pub fn bearable_lag_ms(spec: &Spec) -> f64 {
-    let Ok(mut goal) = Goal::of(&spec.answer.clone().unwrap_or_default()) else { return LATE_MS };
-    let expected = spec.expect.iter().filter_map(|it| Condition::all(it).ok()).flatten();
-    goal.conditions.extend(expected.chain([Condition::Targets]));
-    let (limits_ms, is_each_limited) = goal.tail_limits(&spec.targets);
-    let bearable = limits_ms.into_iter().map(|ms| ms * LATE);
-    bearable.chain((!is_each_limited).then_some(LATE_MS)).reduce(f64::min).unwrap_or(LATE_MS)
-}
-
-/// What held a trial up, including late sends. Only [`MachineUse::disturbances`] set one aside.
-pub fn disturbances(
-    machine: Option<&MachineUse>,
-    schedule: &ScheduleLag,
-    mode: Mode,
-    bearable_lag_ms: f64,
-) -> Vec<String> {
-    let mut found = machine.map(MachineUse::disturbances).unwrap_or_default();
-    let late_ms = schedule.lag.value_at_quantile(0.99) as f64 / 1_000.0;
-    if matches!(mode, Mode::Open { .. }) && late_ms > bearable_lag_ms {
-        found.push(format!("1 % of the requests were sent more than {late_ms:.1} ms late"));
-    }
-    found
-}
-
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used)]
     use super::*;
-    use quorate_report::trial::latencies;
 
     #[test]
     fn the_use_of_others_is_that_of_all_who_do_not_descend_from_us() {
@@ -173,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trial_is_disturbed_by_others_or_by_a_load_that_was_late() {
+    fn a_trial_is_disturbed_by_others() {
         let machine = |others, stolen| MachineUse {
             others,
             stolen,
@@ -181,37 +148,11 @@ mod tests {
             others_disk_mib_per_s: 0.1,
             round_trip_us: None,
         };
-        let lag = |us| {
-            let mut lag = latencies();
-            lag.record_n(us, 100).unwrap();
-            ScheduleLag { lag, unsent: 0 }
-        };
-        let open = Mode::Open { rate: 100.0 };
-        let found = |machine: MachineUse, us, mode| {
-            disturbances(Some(&machine), &lag(us), mode, 2.0).join("; ")
-        };
-        assert_eq!(found(machine(0.05, 0.0), 300, open), "");
-        assert!(found(machine(0.5, 0.0), 300, open).contains("took 50 %"));
+        let found = |machine: MachineUse| machine.disturbances().join("; ");
+        assert_eq!(found(machine(0.05, 0.0)), "");
+        assert!(found(machine(0.5, 0.0)).contains("took 50 %"));
         let writing = MachineUse { others_disk_mib_per_s: 40.0, ..machine(0.0, 0.0) };
-        assert!(found(writing, 300, open).contains("40 MiB/s"));
-        assert!(found(machine(0.0, 0.1), 300, open).contains("the hypervisor"));
-        assert!(found(machine(0.0, 0.0), 3_000, open).contains("3.0 ms late"));
-        assert_eq!(found(machine(0.0, 0.0), 3_000, Mode::Closed { outstanding: 1 }), "");
-    }
-
-    #[test]
-    fn a_late_load_is_judged_by_each_limit_and_by_the_kind_that_is_compared() {
-        for (asked, ms) in [
-            ("", 2.0),
-            ("targets: [{kind: read, percentile: 99, below_ms: 50}]", 5.0),
-            ("expect: read.p99 < 1.25ms", 0.125),
-            ("expect: read.p99 > 1ms and read.p50 < 1ms", 2.0),
-            ("answer: {where: read.p99 < 5ms and write.p99 < 90ms}", 0.5),
-            ("answer: {lowest: update.p99, where: write.p99 < 90ms}", 9.0),
-            ("answer: {lowest: read.p99, where: write.p99 < 90ms}", 2.0),
-        ] {
-            let spec = serde_yaml::from_str(&format!("name: a\nquestion: b\n{asked}")).unwrap();
-            assert_eq!(bearable_lag_ms(&spec), ms, "{asked}");
-        }
+        assert!(found(writing).contains("40 MiB/s"));
+        assert!(found(machine(0.0, 0.1)).contains("the hypervisor"));
     }
 }

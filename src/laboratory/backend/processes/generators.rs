@@ -11,7 +11,7 @@ use crate::common::threads::{at_once, joined};
 use crate::generator::merge::{Part, merge};
 use crate::generator::preparation::Step;
 use crate::plan::Planned;
-use crate::settings::extras::Stage;
+use crate::settings::spec::Stage;
 use crate::settings::target::Member;
 use quorate_report::trial::{Interval, Mode};
 use std::sync::Arc;
@@ -104,7 +104,7 @@ impl Generators {
         // Each generator needs a client and an operation.
         let clients = match planned.cell.mode {
             Mode::Closed { outstanding } => {
-                let of_groups = planned.extras.load.groups.values().filter_map(|it| it.outstanding);
+                let of_groups = planned.load.groups.values().filter_map(|it| it.outstanding);
                 of_groups.fold(outstanding, u32::min).into()
             }
             Mode::Open { .. } => planned.threads().map_or(u64::MAX, u64::from),

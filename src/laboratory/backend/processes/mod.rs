@@ -24,8 +24,8 @@ use crate::generator::preparation::Step;
 use crate::plan::Planned;
 use crate::plan::reuse::{can_follow, needs_reload};
 use crate::plan::roles::cast;
-use crate::settings::extras::Stage;
 use crate::settings::spec;
+use crate::settings::spec::Stage;
 use quorate_report::RunWriter;
 use quorate_report::hosts::HostUse;
 use quorate_report::internal::TrialRecord;
@@ -154,8 +154,8 @@ impl<'a> Processes<'a> {
             cluster: &mut running.cluster,
             planned,
             hosts: Vec::new(),
-            loads: plan.extras.stage == Stage::Load,
-            status: Status::new(plan.extras.status_s),
+            loads: plan.spec.stage == Stage::Load,
+            status: Status::new(plan.spec.status_s),
             phases: planned.phases(plan.spec.phases_on(planned.backend)),
             faults: &cast(&planned.faults, planned),
             progress,

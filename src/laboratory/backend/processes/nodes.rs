@@ -68,14 +68,14 @@ impl Nodes for RealNodes<'_> {
         // A stop may take seconds, and all later faults would wait for it.
         self.cluster.signal(node, Signal::KILL);
         match loses_disk {
-            true => self.effects.moving.push((fault, Move::To(self.cluster.replace_disk(node)?))),
+            true => self.effects.moving.push((fault, self.cluster.replace_disk(node)?)),
             false => self.cluster.restart(node)?,
         }
         Ok(())
     }
 
     fn join(&mut self, fault: usize) -> Result<(), Error> {
-        self.cluster.join().map(|it| self.effects.moving.push((fault, Move::To(it))))
+        self.cluster.join().map(|it| self.effects.moving.push((fault, it)))
     }
 
     fn leave(&mut self, fault: usize, node: u16) -> Result<(), Error> {

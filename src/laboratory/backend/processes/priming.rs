@@ -50,7 +50,7 @@ type Costs = [Cost; 2];
 impl Processes<'_> {
     /// Primes the cluster that was started for the first of these trials.
     pub(super) fn prime(&mut self, trials: &[Planned]) -> Result<(), Error> {
-        let limit_s = self.context.plan.extras.prime_s;
+        let limit_s = self.context.plan.spec.prime_s;
         let ahead = trials.chunk_by(|one, next| can_follow(self.context.plan, one, next)).next();
         let (loads, heavy) = rehearsals(ahead.unwrap_or_default());
         if limit_s == 0.0 || loads.is_empty() || self.running.is_none() {
@@ -59,7 +59,7 @@ impl Processes<'_> {
         self.context.progress.step(&format!("priming for up to {}", seconds(limit_s)));
         let round_s = ROUND_S.min(limit_s / (4 * WINDOW) as f64);
         let (began, mut rounds) = (Instant::now(), Vec::new());
-        let mut status = Status::new(self.context.plan.extras.status_s);
+        let mut status = Status::new(self.context.plan.spec.status_s);
         while !is_steady(&rounds) && began.elapsed().as_secs_f64() + round_s <= limit_s {
             let seed = mix(self.context.plan.spec.seed, !(rounds.len() as u64));
             let high = self.rehearse(&loads, heavy, round_s * (1.0 - LIGHT_SHARE), seed)?;
@@ -187,7 +187,8 @@ fn rehearsal(trial: &Planned) -> Planned {
     }
     (load.rate, load.outstanding, load.shape) = Default::default();
     load.mode = LoadMode::Closed;
-    (it.faults, it.measure, it.extras.load) = Default::default();
+    it.load = it.load.without_habits();
+    (it.faults, it.measure) = Default::default();
     it.records = it.records.max(1);
     it.cell.labels.remove(operations::AXIS);
     it

@@ -8,7 +8,7 @@ use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::generator::preparation::Step;
 use crate::plan::Planned;
-use crate::settings::extras::Stage;
+use crate::settings::spec::Stage;
 use crate::stores::cassandra::Cassandra;
 use quorate_report::measure::OPERATIONS_LEFT;
 use quorate_report::trial::{Mode, Trial};
@@ -24,12 +24,12 @@ fn is_down(server: &str) -> bool {
 impl Processes<'_> {
     /// Starts the cluster of a trial and loads its records.
     pub(super) fn start(&mut self, id: &str, planned: &Planned) -> Result<(), Error> {
-        let (dir, extras) = (self.context.scratch.join(id), &self.context.plan.extras);
+        let (dir, stage) = (self.context.scratch.join(id), self.context.plan.spec.stage);
         let cluster = self.servers(planned, &dir)?;
-        let clients = Clients::connect(&cluster, planned, extras.stage)?;
+        let clients = Clients::connect(&cluster, planned, stage)?;
         let (id, primed) = (id.to_string(), Vec::new());
         self.running = Some(RunningCluster { clients, cluster, dir, id, primed });
-        let first = match extras.stage {
+        let first = match stage {
             _ if planned.cell.mode == Mode::Idle => return Ok(()),
             Stage::Load => return Ok(()),
             Stage::Both => Step::Load,
@@ -43,7 +43,7 @@ impl Processes<'_> {
     pub(super) fn complete(&mut self, planned: &Planned, trial: &Trial) -> Result<(), Error> {
         let Some(running) = &self.running else { return Ok(()) };
         let left = trial.measures.iter().find(|it| it.name == OPERATIONS_LEFT.name);
-        let loads = self.context.plan.extras.stage == Stage::Load;
+        let loads = self.context.plan.spec.stage == Stage::Load;
         if loads && left.is_some_and(|it| it.value > 0.0) {
             let sent: u64 = trial.operations.iter().map(|it| it.outcomes.acknowledged).sum();
             return Err(Error::Report(format!(
@@ -98,7 +98,7 @@ impl Processes<'_> {
     pub(super) fn prepare(&mut self, planned: &Planned, step: &Step) -> Result<(), Error> {
         let (count, began) = (step.requests(planned.records), Instant::now());
         let Some(running) = self.running.as_mut().filter(|_| count > 0) else { return Ok(()) };
-        let mut status = Status::new(self.context.plan.extras.status_s);
+        let mut status = Status::new(self.context.plan.spec.status_s);
         self.context.progress.step(&step.title(planned.records));
         running.clients.prepare(step, self.context.plan.spec.seed, |done| {
             self.context.progress.at(done as f64 / count as f64, || format!("{done}"));

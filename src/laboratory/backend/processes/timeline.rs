@@ -223,6 +223,6 @@ mod tests {
             (Timeline::of(faults.as_slice().into(), 5.0, 1), Cluster::default());
         timeline.advance(3.0, &mut cluster).unwrap();
         timeline.resume_all(5.0, &mut cluster);
-        assert_eq!(timeline.finish(&cluster).unwrap().windows, []);
+        assert!(timeline.conclude(&cluster).unwrap().windows.is_empty());
     }
 }

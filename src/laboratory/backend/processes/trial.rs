@@ -208,9 +208,7 @@ impl RealTrial<'_> {
     fn counters(&self, with_clients: bool) -> Result<(BTreeMap<String, f64>, Readings), Error> {
         let mut counters = self.cluster.counters();
         let mut readings = Readings::take_from(&mut counters);
-        for host in
-            self.cluster.fleet.load.iter().filter(|_| self.planned.extras.load.counts_attempts())
-        {
+        for host in self.cluster.fleet.load.iter().filter(|_| self.planned.load.counts_attempts()) {
             let taken = host.take_strategy_metrics()?;
             if with_clients {
                 readings.add_clients(self.planned, &taken);

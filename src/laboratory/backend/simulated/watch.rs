@@ -39,7 +39,7 @@ impl<'a> Watch<'a> {
             events: trials.iter().map(|it| Cost::of(it.1, phases).events()).collect(),
             later,
             progress,
-            status: Status::new(plan.extras.status_s),
+            status: Status::new(plan.spec.status_s),
         }
     }
 

@@ -54,7 +54,7 @@ impl Cost {
         let nodes = f64::from(planned.cluster.nodes);
         // A read or a write is some packets, commits and timers for each replica.
         let per_record = 6.0 * planned.cluster.replication.n as f64;
-        let further_keys = f64::from(planned.extras.load.keys_per_read.unwrap_or(1) - 1);
+        let further_keys = f64::from(planned.load.keys_per_read.unwrap_or(1) - 1);
         let requests = 1.0 + further_keys * planned.workload.proportions.read;
         let rate = match planned.load.mode {
             LoadMode::Open => planned.load.rate.unwrap_or_default(),

@@ -47,7 +47,6 @@ pub use self::trial::{Bench, Ending};
 
 use crate::common::error::Error;
 use crate::plan::Planned;
-use quorate_report::internal::TrialRecord;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc;
 
@@ -93,12 +92,6 @@ pub fn run(
         stop.store(true, Ordering::Relaxed);
         outcome.map(|kept| kept == trials.len())
     })
-}
-
-/// The trial, for a caller that cannot rule out a strategy.
-pub fn unbroken(ending: Ending) -> Result<TrialRecord, Error> {
-    let text = |all: Vec<_>| Vec::from_iter(all.iter().map(ToString::to_string)).join("; ");
-    ending.map_err(|breaches| Error::Simulation(text(breaches)))
 }
 
 /// Hands over what has ended in the order of its place, until something is missing. Answers how

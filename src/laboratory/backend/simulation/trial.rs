@@ -98,10 +98,7 @@ impl Bench<'_> {
         harness.loaded = Some(harness.moment());
         harness.world.set_network(network);
         harness.world.set_cpu_us_per_message(planned.cluster.cpu_us_per_message.unwrap_or(0));
-        quorate_simulator::internal::set_serial_reads(
-            &mut harness.world,
-            planned.extras.serial_reads,
-        );
+        quorate_simulator::internal::set_serial_reads(&mut harness.world, planned.serial_reads);
         let (faults, phases) = (&cast(&planned.faults, planned), self.phases);
         let clock = Clock::Virtual(harness.clock());
         let mut backend = SimulatedTrial { harness, planned, phases, faults, tokens, clock };
@@ -189,7 +186,7 @@ impl phases::Testbed for SimulatedTrial<'_> {
             harness.run_to(harness.world.now_us() + us(Links::learning_s(&planned.cluster)))?;
         }
         let offers = Offer::all(planned, |group| {
-            let store = match planned.extras.load.groups.is_empty() {
+            let store = match planned.load.groups.is_empty() {
                 true => harness.client.store(),
                 false => harness.client.store_of_group(local(group)),
             };

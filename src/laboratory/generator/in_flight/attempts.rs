@@ -11,7 +11,7 @@ use crate::generator::recorder::Outcome;
 use crate::generator::scan::Scanning;
 use crate::generator::source::Source;
 use crate::generator::timers::Timers;
-use crate::settings::clients::LoadExtras;
+use crate::settings::spec::Load;
 use parking_lot::Mutex;
 use quorate_api::Failure;
 use quorate_faults::MessageKind;
@@ -29,7 +29,7 @@ const RETRY_WRITERS: u32 = 1 << 23;
 /// What clients do beyond sending each operation once. A load without any has no `Habits`, and
 /// pays nothing for them.
 pub struct Habits {
-    pub(super) settings: LoadExtras,
+    pub(super) settings: Load,
     timers: Arc<Timers>,
     pub(super) state: Mutex<State>,
 }
@@ -56,7 +56,7 @@ pub(super) struct Progress {
 }
 
 impl Habits {
-    pub fn new(settings: LoadExtras, timers: Arc<Timers>, seed: u64, stream: u32) -> Habits {
+    pub fn new(settings: Load, timers: Arc<Timers>, seed: u64, stream: u32) -> Habits {
         let writer = RETRY_WRITERS + stream;
         let state = State {
             retrier: settings.retry.clone().unwrap_or_default().build(),

@@ -7,7 +7,7 @@ use crate::plan::{Plan, Planned, pace, shared_count, sites};
 use crate::settings::faults::Fault;
 use crate::settings::offer::has_linearizable;
 use crate::settings::parse::{NOTHING_EXPECTED, Source};
-use crate::settings::spec::{Backend, Load, LoadMode, MeasureKind, RouteSpec, Spec, counts};
+use crate::settings::spec::{Backend, Experiment, Load, LoadMode, MeasureKind, RouteSpec, counts};
 use quorate_config::EngineConfig;
 use quorate_report::answer::{LEAST_FLUSHES, same_choice, share_a_load};
 use quorate_report::internal::recorded::LOSS_CHANCE;
@@ -36,7 +36,11 @@ const OF_MISTAKES: [Quantity; 5] = [
 ];
 
 /// A trial must have enough operations for the percentile of each target.
-pub fn target_samples(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
+pub fn target_samples(
+    source: &Source,
+    spec: &Experiment,
+    workload: &Workload,
+) -> Result<(), SpecError> {
     for (index, Target { kind, percentile, .. }) in spec.targets.iter().enumerate() {
         let field = format!("targets[{index}].percentile");
         has_samples(source, spec, workload, (&field, None), (kind, *percentile))?;
@@ -44,7 +48,7 @@ pub fn target_samples(source: &Source, spec: &Spec, workload: &Workload) -> Resu
     Ok(())
 }
 
-pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), Refusal> {
+pub fn check(source: &Source, spec: &Experiment, workload: &Workload) -> Result<(), Refusal> {
     comes_in_time(source, spec, workload)?;
     if let Some(wanted) = &spec.answer {
         let place = |field: &str| format!("answer.{field}");
@@ -139,7 +143,7 @@ impl Plan {
 }
 
 /// Of a node in an open loop, if each write has a key of its own.
-fn most_flushes(trial: &Planned, spec: &Spec) -> Option<f64> {
+fn most_flushes(trial: &Planned, spec: &Experiment) -> Option<f64> {
     /// More than a key, its version and its place in a memtable usually take.
     const OVERHEAD_BYTES: usize = 256;
     let (Mode::Open { rate }, EngineConfig::Lsm(lsm)) =
@@ -154,7 +158,7 @@ fn most_flushes(trial: &Planned, spec: &Spec) -> Option<f64> {
 }
 
 /// What targets, conditions and measures are about must happen in some cell.
-pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), SpecError> {
+pub fn kinds(source: &Source, spec: &Experiment, cells: &[Planned]) -> Result<(), SpecError> {
     let goal = spec.answer.as_ref().and_then(|it| Goal::of(it).ok()).map(|it| it.conditions);
     let expected = spec.expect.as_ref().and_then(|it| Condition::all(it).ok());
     let targets = spec.targets.iter().enumerate();
@@ -200,7 +204,7 @@ pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), Spec
 }
 
 /// Choices must not differ in what cannot act.
-pub fn choices(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), SpecError> {
+pub fn choices(source: &Source, spec: &Experiment, cells: &[Planned]) -> Result<(), SpecError> {
     let refuse = |field, message: &str| Err(source.error(&spec.matrix.place(field), message));
     let has_others = |it: &Planned| {
         usize::from(it.cluster.nodes) > it.cluster.replication.n
@@ -252,7 +256,7 @@ fn ends_a_node(faults: &[Fault]) -> bool {
 }
 
 /// A burst or a mix that begins after the trial tests nothing.
-fn comes_in_time(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
+fn comes_in_time(source: &Source, spec: &Experiment, workload: &Workload) -> Result<(), SpecError> {
     let measure_s = spec.phases.measure_s;
     let shapes = spec.load.shape.iter().filter_map(|part| {
         let (what, at_s) = match part {
@@ -277,7 +281,7 @@ fn comes_in_time(source: &Source, spec: &Spec, workload: &Workload) -> Result<()
 /// R + W > N says that reads are fresh only while nothing goes wrong.
 fn freshness(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     field: &str,
     conditions: &[Condition],
 ) -> Result<(), SpecError> {
@@ -296,7 +300,7 @@ fn freshness(
 /// A percentile of the far tail is unknown while a trial has no operation beyond it.
 fn has_samples(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     workload: &Workload,
     (field, window): (&str, Option<Span>),
     (kind, percentile): (&str, f64),
@@ -324,7 +328,7 @@ fn has_samples(
 /// A run without a mistake shows a limit only if it had time for three (the rule of three).
 fn rare_mistakes(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     field: &str,
     conditions: &[Condition],
 ) -> Result<(), SpecError> {
@@ -345,7 +349,7 @@ fn rare_mistakes(
 /// An objective needs its kind of operation in every workload, and a condition only in some.
 fn has_operations(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     workload: &Workload,
     (field, figure): (&str, &Metric),
 ) -> Result<(), SpecError> {
@@ -359,7 +363,7 @@ fn has_operations(
 /// The metrics of moving data need a fault that moves some.
 fn has_its_faults(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     (field, figure): (&str, &Metric),
 ) -> Result<(), Refusal> {
     let missing = match figure.quantity() {
@@ -378,7 +382,7 @@ fn has_its_faults(
 /// Only what is measured can be asked for.
 fn is_measured(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     workload: &Workload,
     (field, figure): (&str, &Metric),
 ) -> Result<(), SpecError> {
@@ -444,7 +448,7 @@ fn is_measured(
 
 fn is_asked_for(
     source: &Source,
-    spec: &Spec,
+    spec: &Experiment,
     field: &str,
     metric: &Metric,
 ) -> Result<(), SpecError> {

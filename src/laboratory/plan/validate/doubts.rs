@@ -1,7 +1,7 @@
 //! Flaws in the design of an experiment that do not keep it from running.
 
 use crate::common::error::SpecError;
-use crate::settings::spec::Spec;
+use crate::settings::spec::Experiment;
 
 /// Collects such flaws as warnings. They are errors if the file asks for a verdict, because a
 /// script sees only the exit code.
@@ -11,7 +11,7 @@ pub struct Doubts {
 }
 
 impl Doubts {
-    pub fn of(spec: &Spec) -> Doubts {
+    pub fn of(spec: &Experiment) -> Doubts {
         Doubts { are_errors: spec.answer.is_some() || spec.expect.is_some(), warnings: Vec::new() }
     }
 

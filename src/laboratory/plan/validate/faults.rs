@@ -7,7 +7,7 @@ use crate::settings::faults::node::{Node, Role};
 use crate::settings::faults::timing::{overlap, widest};
 use crate::settings::faults::{Fault, Kill, LinkTrouble, Partition, Pause, Shape};
 use crate::settings::parse::Source;
-use crate::settings::spec::{Arrivals, Backend, LoadMode, MeasureKind, RouteSpec, Spec};
+use crate::settings::spec::{Arrivals, Backend, Experiment, LoadMode, MeasureKind, RouteSpec};
 use quorate_config::{EngineConfig, SyncPolicy};
 use std::collections::BTreeSet;
 
@@ -39,7 +39,11 @@ impl Place<'_> {
 
 /// # Errors
 /// The first fault that cannot be injected, or that contradicts an earlier one.
-pub fn check_with(source: &Source, spec: &Spec, doubts: &mut Doubts) -> Result<(), SpecError> {
+pub fn check_with(
+    source: &Source,
+    spec: &Experiment,
+    doubts: &mut Doubts,
+) -> Result<(), SpecError> {
     for (index, fault) in spec.faults.iter().enumerate() {
         let place = Place { source, index, kind: fault.kind() };
         nodes(&place, fault, spec)?;
@@ -59,7 +63,7 @@ pub fn check_with(source: &Source, spec: &Spec, doubts: &mut Doubts) -> Result<(
 }
 
 /// Whether a fault fits the joins and leaves before it.
-fn members(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn members(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     let all = || spec.faults.iter();
     let joined = |by_s| all().filter(|it| matches!(it, Fault::Join(it) if it.at_s < by_s)).count();
     let gone = |by_s| all().filter(|it| matches!(it, Fault::Leave(it) if it.at_s <= by_s)).count();
@@ -81,7 +85,7 @@ fn members(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecErro
     Err(place.error("", message))
 }
 
-fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn nodes(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     let nodes = spec.servers();
 
     let is_as_asked = nodes == spec.cluster.nodes;
@@ -134,7 +138,7 @@ fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError>
 }
 
 /// Whether the nodes have the links that the fault is about.
-fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn ends(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     let nodes = spec.servers();
     let has_lone_nodes = usize::from(nodes / 2) < spec.cluster.centers().len();
     let may_be_one = |from: Node, to: Node| match (from, to) {
@@ -220,7 +224,7 @@ fn times(
 }
 
 /// Regular pauses would all count as one sample of how a detector or the load takes them.
-fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     let Fault::Pause(Pause { every_s, at_s, jitter_s, for_s, .. }) = *fault else {
         return Ok(());
     };
@@ -245,7 +249,7 @@ fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), Spec
 }
 
 /// The same of a list of faults that silence a node.
-fn cuts_vary(place: &Place<'_>, spec: &Spec) -> Result<(), SpecError> {
+fn cuts_vary(place: &Place<'_>, spec: &Experiment) -> Result<(), SpecError> {
     let interval_ms = u64::from(spec.cluster.timing.heartbeat_interval_ms).max(1);
     let long_us = 1e3 * interval_ms as f64;
     let start_ms = |fault: &Fault| match fault {
@@ -269,12 +273,12 @@ fn cuts_vary(place: &Place<'_>, spec: &Spec) -> Result<(), SpecError> {
     place.require("at_s", found, !are_locked, &allowed)
 }
 
-pub fn stops_blur_detection(spec: &Spec) -> bool {
+pub fn stops_blur_detection(spec: &Experiment) -> bool {
     spec.measure.contains(&MeasureKind::Detection) && spec.load.mode != LoadMode::Idle
 }
 
 /// Every death counts, so one just before the end would void the detection time of all.
-fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn last_death(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { return Ok(()) };
     if matches!(fault, Fault::Stop(_)) && stops_blur_detection(spec) {
         let message = "a graceful shutdown would count as detection time; allowed: `kill`, or \
@@ -294,7 +298,7 @@ fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecE
 }
 
 /// Disks are volatile for a whole trial.
-fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     let is_plain = |it: &Fault| matches!(it, Fault::Kill(it) if !it.loses_power && !it.loses_disk);
     let message = match fault {
         Fault::Stop(stop) if stop.loses_power => {
@@ -314,7 +318,7 @@ fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecEr
 
 /// What a kill loses under `sync: interval` depends on its moment between two synchronisations.
 /// That is drawn only for the first start of a node.
-fn between_syncs(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn between_syncs(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     let engine = &spec.cluster.engine;
     let (Fault::Kill(kill), Some((SyncPolicy::Interval, _))) = (fault, engine.sync()) else {
         return Ok(());
@@ -365,7 +369,7 @@ fn restart(place: &Place<'_>, kill: &Kill) -> Result<(), SpecError> {
 }
 
 /// A fault that changes nothing is a slip.
-fn effect(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+fn effect(place: &Place<'_>, fault: &Fault, spec: &Experiment) -> Result<(), SpecError> {
     if let Some(missing) = fault.trouble().lacks() {
         Err(place.error("", format!("changes nothing; allowed: with {missing}")))
     } else if matches!(fault, Fault::Disk(_)) && spec.cluster.engine == EngineConfig::Memory {

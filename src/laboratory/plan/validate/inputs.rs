@@ -1,11 +1,11 @@
 //! Whether the keys and values of a workload suit its experiment.
 
-use crate::settings::spec::Spec;
+use crate::settings::spec::Experiment;
 use quorate_workloads::Workload;
 use quorate_workloads::values::STAMP_BYTES;
 
 /// For a trace, the message names the setting that adapts it.
-pub fn check(spec: &Spec, workload: &Workload) -> Result<(), String> {
+pub fn check(spec: &Experiment, workload: &Workload) -> Result<(), String> {
     let (limits, keys) = (&spec.cluster.limits, workload.padded_key_bytes());
     let (least, most) = (workload.least_bytes(), workload.record_bytes());
     let is_judged = spec.measure.iter().any(|kind| kind.needs_history());

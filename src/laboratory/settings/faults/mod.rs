@@ -16,7 +16,9 @@ pub mod timing;
 pub use self::clock::ClockTrouble;
 pub use self::disk::DiskTrouble;
 pub use self::members::{Join, Leave, Rebalance};
-pub use self::network::{LinkTrouble, Partition, Shape, is_cut};
+#[cfg(test)]
+pub use self::network::is_cut;
+pub use self::network::{LinkTrouble, Partition, Shape};
 pub use self::process::{CpuTrouble, Kill, Pause};
 
 use self::node::Node;
@@ -96,43 +98,9 @@ pub trait Trouble {
     }
 }
 
-/// Makes [`Fault`] of all rows, and [`closed::Fault`] of the released ones.
+/// Makes [`Fault`] of its rows.
 macro_rules! kinds {
-    (
-        released { $($(#[$about:meta])* $word:literal => $kind:ident($settings:ty),)* }
-        newer { $($(#[$new_about:meta])* $new_word:literal => $new:ident($new_settings:ty),)* }
-    ) => {
-        kinds!(pub enum {
-            $($(#[$about])* $word => $kind($settings),)*
-            $($(#[$new_about])* $new_word => $new($new_settings),)*
-        });
-
-        /// The exhaustive enum of the released API, which can gain no variant.
-        pub mod closed {
-            use super::*;
-
-            kinds!(pub enum { $($(#[$about])* $word => $kind($settings),)* });
-        }
-
-        impl closed::Fault {
-            pub(crate) fn open(&self) -> Fault {
-                match self {
-                    $(closed::Fault::$kind(it) => Fault::$kind(Clone::clone(it)),)*
-                }
-            }
-        }
-
-        impl Fault {
-            /// None for a newer kind.
-            pub fn closed(&self) -> Option<closed::Fault> {
-                match self {
-                    $(Fault::$kind(it) => Some(closed::Fault::$kind(Clone::clone(it))),)*
-                    $(Fault::$new(_) => None,)*
-                }
-            }
-        }
-    };
-    (pub enum { $($(#[$about:meta])* $word:literal => $kind:ident($settings:ty),)* }) => {
+    ($($(#[$about:meta])* $word:literal => $kind:ident($settings:ty),)*) => {
         /// A fault to inject. Times are seconds from the start of the measured phase.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
         pub enum Fault {
@@ -168,35 +136,31 @@ macro_rules! kinds {
 }
 
 kinds! {
-    released {
-        /// Suspend the process with SIGSTOP and resume it with SIGCONT, once or periodically.
-        "pause" => Pause(Pause),
-        /// Kill the process with SIGKILL, and optionally restart it.
-        "kill" => Kill(Kill),
-        /// Stop the node gracefully with SIGTERM. A simulated node is killed.
-        "stop" => Stop(Kill),
-        /// Partition the network between nodes. Clients still reach all nodes.
-        "partition" => Partition(Partition),
-        /// Delay, drop, duplicate or reorder messages between nodes.
-        "link" => Link(LinkTrouble),
-        /// Make a disk slow, full or faulty, or make it ignore fsync.
-        "disk" => Disk(DiskTrouble),
-        /// Add clock offset or drift.
-        "clock" => Clock(ClockTrouble),
-        /// Throttle a process by suspending it for part of every 20 ms.
-        "cpu" => Cpu(CpuTrouble),
-        /// Add a node. The fault lasts until it has received its data.
-        "join" => Join(Join),
-        /// Remove a node. The fault lasts until its data has moved.
-        "leave" => Leave(Leave),
-        /// Generate a schedule from a seed. `--dry-run` prints it, and `spec.yaml` records it.
-        "random" => Random(Random),
-    }
-    newer {
-        /// Run `quorate cluster rebalance`. It lasts until its data has moved. Nothing happens
-        /// under a strategy that does not place by load.
-        "rebalance" => Rebalance(Rebalance),
-    }
+    /// Suspend the process with SIGSTOP and resume it with SIGCONT, once or periodically.
+    "pause" => Pause(Pause),
+    /// Kill the process with SIGKILL, and optionally restart it.
+    "kill" => Kill(Kill),
+    /// Stop the node gracefully with SIGTERM. A simulated node is killed.
+    "stop" => Stop(Kill),
+    /// Partition the network between nodes. Clients still reach all nodes.
+    "partition" => Partition(Partition),
+    /// Delay, drop, duplicate or reorder messages between nodes.
+    "link" => Link(LinkTrouble),
+    /// Make a disk slow, full or faulty, or make it ignore fsync.
+    "disk" => Disk(DiskTrouble),
+    /// Add clock offset or drift.
+    "clock" => Clock(ClockTrouble),
+    /// Throttle a process by suspending it for part of every 20 ms.
+    "cpu" => Cpu(CpuTrouble),
+    /// Add a node. The fault lasts until it has received its data.
+    "join" => Join(Join),
+    /// Remove a node. The fault lasts until its data has moved.
+    "leave" => Leave(Leave),
+    /// Generate a schedule from a seed. `--dry-run` prints it, and `spec.yaml` records it.
+    "random" => Random(Random),
+    /// Run `quorate cluster rebalance`. It lasts until its data has moved. Nothing happens
+    /// under a strategy that does not place by load.
+    "rebalance" => Rebalance(Rebalance),
 }
 
 impl Fault {

@@ -13,16 +13,13 @@ mod tunnel;
 
 use super::{check_servers, quorate};
 use crate::common::error::CASSANDRA;
-use crate::plan::Planned;
-use crate::settings::faults::closed;
 use crate::settings::secrets::{Secrets, pack, unpack, variable};
-use crate::settings::spec::{ClusterSpec, RouteSpec, Spec};
+use crate::settings::spec::{ClusterSpec, Experiment, RouteSpec};
 use crate::settings::target;
 use crate::settings::target::{
     Connecting, HANDOFF, Owners, READ_REPAIR, Servers, Target, TargetChoice, is_for_all,
 };
 use quorate_api::Level;
-use quorate_api::guarantees::ReadRepair;
 use quorate_config::SyncPolicy;
 use quorate_report::trial::Promise;
 use quorate_schema::{OutOfRange, of};
@@ -75,9 +72,6 @@ pub(crate) struct Cassandra {
     config: Map<String, Value>,
     /// Further arguments for the JVMs of started nodes.
     jvm_options: Vec<String>,
-    /// That of `cluster`, which the released `Servers` cannot carry.
-    #[serde(skip)]
-    read_repair: ReadRepair,
 }
 
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -101,7 +95,6 @@ impl Default for Cassandra {
             home: String::new(),
             config: Map::new(),
             jvm_options: Vec::new(),
-            read_repair: ReadRepair::default(),
         }
     }
 }
@@ -117,12 +110,6 @@ impl Cassandra {
     /// None for another store.
     pub fn of(choice: &TargetChoice) -> Option<Cassandra> {
         read(choice.settings()).ok().filter(|_| choice.name() == NAME)
-    }
-
-    /// With all that its client needs to know of a trial. None for another store.
-    pub fn for_trial(planned: &Planned) -> Option<Cassandra> {
-        let read_repair = planned.cluster.replication.read_repair;
-        Some(Cassandra { read_repair, ..Cassandra::of(&planned.target)? })
     }
 
     fn password(&self) -> Result<Secret, String> {
@@ -165,7 +152,7 @@ impl Target for Cassandra {
 
     fn check(
         &self,
-        Spec { cluster, load, .. }: &Spec<closed::Fault>,
+        Experiment { cluster, load, .. }: &Experiment,
         _: &Workload,
     ) -> Result<(), OutOfRange> {
         let (it, conflict) = (&cluster.replication, cluster.strategies.conflict.name());

@@ -23,7 +23,7 @@ pub fn factors(cluster: &ClusterSpec, only: &str) -> BTreeMap<String, usize> {
 /// Returns the table's full name.
 pub async fn prepare(
     session: &Session,
-    Cassandra { keyspace, read_repair, .. }: &Cassandra,
+    Cassandra { keyspace, .. }: &Cassandra,
     Servers { cluster, started, .. }: &Servers<'_>,
     needs_table: bool,
 ) -> Result<String, Failed> {
@@ -47,7 +47,7 @@ pub async fn prepare(
     if lacks_table {
         let mut create = format!("CREATE TABLE IF NOT EXISTS {table} (k blob PRIMARY KEY, v blob)");
         if !started.is_empty() {
-            let repair = if read_repair.blocks() { "BLOCKING" } else { "NONE" };
+            let repair = if cluster.replication.read_repair.blocks() { "BLOCKING" } else { "NONE" };
             create += &format!(
                 " WITH compression = {{'enabled': false}} AND speculative_retry = '{}ms' AND \
                  compaction = {{'class': 'UnifiedCompactionStrategy'}} AND \

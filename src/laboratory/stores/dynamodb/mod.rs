@@ -4,9 +4,8 @@ mod client;
 
 use self::client::{Client, Error, Signer};
 use super::tasks::{Ask, Lost, Tasks, failed, found, unsupported, written};
-use crate::settings::faults::closed;
 use crate::settings::secrets::{Secrets, pack, unpack};
-use crate::settings::spec::{ClusterSpec, RouteSpec, Spec};
+use crate::settings::spec::{ClusterSpec, Experiment, RouteSpec};
 use crate::settings::target;
 use crate::settings::target::{Connecting, Owners, Servers, Target, is_for_all};
 use base64::Engine;
@@ -111,7 +110,7 @@ impl Target for DynamoDb {
         std::slice::from_ref(&self.server)
     }
 
-    fn check(&self, _: &Spec<closed::Fault>, workload: &Workload) -> Result<(), OutOfRange> {
+    fn check(&self, _: &Experiment, workload: &Workload) -> Result<(), OutOfRange> {
         let mut names = workload.key_names();
         let keys = (0..workload.record_count).rev().take(KEY_SAMPLE);
         let key = keys.map(|number| names.name(number).len()).max().unwrap_or(0);

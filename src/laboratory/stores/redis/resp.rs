@@ -1,8 +1,7 @@
 //! Our own cluster, through its Redis port and the client that also drives Redis.
 
 use super::server::Server;
-use crate::settings::faults::closed;
-use crate::settings::spec::{ClusterSpec, ContextUse, Spec};
+use crate::settings::spec::{ClusterSpec, ContextUse, Experiment};
 use crate::settings::target::{Connecting, Owners, Servers, Target};
 use crate::stores::keyring;
 use crate::stores::quorate::{Quorate, owners, promise};
@@ -63,7 +62,7 @@ impl Target for Resp {
     }
 
     /// `GET` and `SET` carry neither versions nor siblings.
-    fn check(&self, spec: &Spec<closed::Fault>, workload: &Workload) -> Result<(), OutOfRange> {
+    fn check(&self, spec: &Experiment, workload: &Workload) -> Result<(), OutOfRange> {
         let conflict = spec.cluster.strategies.conflict.name();
         let compares = workload.share(|it| it.read_modify_write) > 0.0
             && spec.cluster.replication.is_linearizable(workload.key_prefix.as_bytes());

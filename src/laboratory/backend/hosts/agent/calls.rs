@@ -90,7 +90,7 @@ calls! {
     find_program(name: String) -> Option<PathBuf>;
     find_cassandra(home: String) -> Option<Installation>;
     installed_version(of: TargetChoice) -> Option<String>;
-    spawn(launch: Launch) -> (u64, u32);
+    spawn(launch: Launch) -> u64;
     signal(process: u64, signal: String) -> bool;
     throttle(process: u64, fault: usize, share: Option<f64>) -> bool;
     usage(process: u64) -> Option<Usage>;

@@ -77,11 +77,6 @@ fn present<T>(state: Option<T>) -> Result<T, Error> {
 }
 
 impl Agent {
-    /// Uses a client that the caller has connected.
-    pub fn adopt(&self, store: Arc<dyn Store>, tokens: Tokens) {
-        *self.generator.lock() = Generator { store: Some(store), tokens, ..Generator::default() };
-    }
-
     fn client(&self) -> Result<Client, Error> {
         let own = self.generator.lock();
         Ok((present(own.planned.clone())?, present(own.store.clone())?, own.tokens.clone()))
@@ -159,7 +154,7 @@ impl Agent {
         let Order { phases, nodes, edges_s, share: (index, of), at_us, loads, keeps_window } =
             order;
         let (planned, store, tokens) = self.client()?;
-        let has_groups = !planned.extras.load.groups.is_empty();
+        let has_groups = !planned.load.groups.is_empty();
         let servers = self.generator.lock().servers.clone().filter(|_| has_groups);
         let (share, mut connections) = (Share { index, of }, Vec::new());
         let offers = Offer::all(&planned, |group| {
@@ -176,7 +171,7 @@ impl Agent {
         })?;
         let wait_us = (at_us - uptime_us(Instant::now())).max(0);
         std::thread::sleep(Duration::from_micros(wait_us.cast_unsigned()));
-        let load = Running::start_with(offers).map_err(|error| Error::Client(error.to_string()))?;
+        let load = Running::start(offers).map_err(|error| Error::Client(error.to_string()))?;
         let (origin, mut own) = (load.origin(), self.generator.lock());
         own.origin = Some(origin);
         own.load = Some(load);

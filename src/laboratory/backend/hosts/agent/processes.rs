@@ -123,13 +123,13 @@ impl Agent {
         Ok(installed_version(&of))
     }
 
-    /// Returns the child's number and its process id.
-    pub(super) fn spawn(&self, launch: Launch) -> Result<(u64, u32), Error> {
+    /// Returns the child's number.
+    pub(super) fn spawn(&self, launch: Launch) -> Result<u64, Error> {
         let (child, mut table) = (launch.start()?, self.processes.lock());
         table.started += 1;
-        let (number, pid) = (table.started, child.id());
+        let number = table.started;
         table.children.insert(number, Owned { child, throttles: BTreeMap::new() });
-        Ok((number, pid))
+        Ok(number)
     }
 
     /// False if the process has exited.

@@ -1,4 +1,4 @@
-//! Reads what a user gives, up to a limit. It is not part of the public API.
+//! Reads what a user gives, up to a limit.
 
 use std::io::{self, Read};
 
@@ -17,6 +17,7 @@ pub fn read_at_most(input: impl Read, most: u64) -> io::Result<Vec<u8>> {
     Err(too_large(most))
 }
 
+/// The error for an input of more than `most` bytes.
 pub fn too_large(most: u64) -> io::Error {
     let why = format!("found more than {most} bytes; allowed: at most {most}");
     io::Error::new(io::ErrorKind::FileTooLarge, why)
