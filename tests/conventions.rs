@@ -53,7 +53,7 @@ fn the_openapi_document_has_every_route_and_method() {
     for route in routes.0.into_iter().filter(|route| route != "/kv/") {
         let mut paths = [format!("/v1{route}"), route.clone()].into_iter();
         let path = paths.find(|path| document["paths"][path].is_object());
-        let path = path.unwrap_or_else(|| panic!("src/server/ports/http/openapi.yaml lacks {route}"));
+        let path = path.unwrap_or_else(|| panic!("openapi.yaml lacks {route}"));
         let refusal = cluster.request(1, "TRACE", &path.replace("{key}", "k"), &[], b"");
         let served = refusal.header("allow").unwrap_or_else(|| panic!("{path}: {refusal:?}"));
         for method in ["GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS"] {

@@ -14,5 +14,5 @@ pub const WITHOUT_SALVAGE: &str = "keep the data folder: `quorate export --from 
     replica has its keys";
 
 /// For a sound folder in the wrong place.
-pub const FOREIGN: &str = "keep it, since it may be the only copy of that data, and give this node \
-    its own folder or a new one";
+pub(crate) const FOREIGN: &str = "keep it, since it may be the only copy of that data, and give \
+    this node its own folder or a new one";

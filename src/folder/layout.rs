@@ -36,7 +36,7 @@ impl Layout {
 
     /// Whether data of format 2 may lie on other ones of these members. It was spread over racks,
     /// whatever their data centres.
-    pub fn was_placed_otherwise(&self, members: &[Member]) -> bool {
+    pub(crate) fn was_placed_otherwise(&self, members: &[Member]) -> bool {
         let centres = BTreeSet::from_iter(members.iter().map(|it| &it.data_center)).len();
         let racks = BTreeSet::from_iter(members.iter().map(|it| (&it.data_center, &it.rack))).len();
         let most = centres + usize::from(self.shared.partitioning.name() == "vnodes");
@@ -45,7 +45,7 @@ impl Layout {
 
     /// A hash of some tokens and a placement, if the partitioner is of another crate. Its name and
     /// settings do not tell whether its code has changed.
-    pub fn sample_placement(&self) -> Option<u64> {
+    pub(crate) fn sample_placement(&self) -> Option<u64> {
         let choice = Some(self.shared.partitioning.clone()).filter(is_outside)?;
         let sample = move || {
             let partitioner = choice.build();
@@ -60,7 +60,7 @@ impl Layout {
         apart(sample).result
     }
 
-    pub fn describe_members(&self) -> String {
+    pub(crate) fn describe_members(&self) -> String {
         self.members.iter().map(describe).collect::<Vec<_>>().join(", ")
     }
 }

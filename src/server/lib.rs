@@ -35,7 +35,7 @@
 //! | `admin` | Orders of operators, and requests to join or found a cluster |
 //! | `metrics` | What Prometheus reads |
 //! | `ports` | HTTP, gRPC, and the admission of frames and Redis clients |
-//! | `start` | [`run`]: claims the folder, joins or seeks the cluster, starts all this, and stops it |
+//! | `start` | [`run`]: claims the folder, finds the cluster, starts all this, and stops it |
 //!
 //! # Invariants
 //!

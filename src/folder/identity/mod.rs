@@ -161,7 +161,7 @@ impl Identity {
         self.stored.lock().checkpoint
     }
 
-    pub fn keep_checkpoint(&self, checkpoint: u64) -> Result<(), FolderError> {
+    pub(crate) fn keep_checkpoint(&self, checkpoint: u64) -> Result<(), FolderError> {
         let mut stored = self.stored.lock();
         stored.checkpoint = checkpoint;
         self.save(&stored)

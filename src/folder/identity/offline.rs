@@ -87,7 +87,7 @@ pub fn has_cluster(folder: &Path) -> bool {
     }
 }
 
-/// What [`Identity::members`](super::Identity::members) would be, without a start. None if the folder has a cluster id.
+/// The members that a start would find in the identity. None if the folder has a cluster id.
 pub fn members_without_id(folder: &Path) -> Result<Option<ClusterState>, FolderError> {
     let stored = load(folder, u64::MAX)?;
     Ok(stored.filter(|it| it.agreement.is_none()).and_then(|it| it.members))

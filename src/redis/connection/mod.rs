@@ -115,7 +115,6 @@ impl Connection {
         }
     }
 
-    #[inline]
     pub fn bytes(&self) -> usize {
         let held = self.held_bytes() + self.session.transaction.bytes();
         let queues = self.pipeline.bytes() + self.reads.bytes();
@@ -123,7 +122,6 @@ impl Connection {
     }
 
     /// Of arguments and replies.
-    #[inline]
     fn held_bytes(&self) -> usize {
         self.job_bytes + self.reads.answer_bytes()
     }

@@ -52,27 +52,27 @@ impl Error {
         Prefix::Err.with(message)
     }
 
-    pub fn syntax() -> Error {
+    pub(crate) fn syntax() -> Error {
         Error::new("syntax error")
     }
 
-    pub fn not_an_integer() -> Error {
+    pub(crate) fn not_an_integer() -> Error {
         Error::new("value is not an integer or out of range")
     }
 
-    pub fn arity(command: &str) -> Error {
+    pub(crate) fn arity(command: &str) -> Error {
         Error::new(format!("wrong number of arguments for '{command}' command"))
     }
 
-    pub fn too_large() -> Error {
+    pub(crate) fn too_large() -> Error {
         Error::new("string exceeds maximum allowed size (`limits.value_bytes`)")
     }
 
-    pub fn reply_too_large(most_bytes: usize) -> Error {
+    pub(crate) fn reply_too_large(most_bytes: usize) -> Error {
         Error::new(format!("the reply exceeds the limit of {} MiB", most_bytes >> 20))
     }
 
-    pub fn wrong_type() -> Error {
+    pub(crate) fn wrong_type() -> Error {
         Prefix::WrongType.with("Operation against a key holding the wrong kind of value")
     }
 }

@@ -33,7 +33,7 @@ pub struct Shared {
     /// Until then a request waits for that, instead of being refused.
     listens_until: OnceLock<Instant>,
     /// Ends that wait early.
-    released: CancellationToken,
+    ends_wait: CancellationToken,
     why_not_ready: Mutex<Option<&'static str>>,
     why_not_serving: Mutex<Option<&'static str>>,
     stopping: AtomicBool,
@@ -46,7 +46,7 @@ impl Shared {
             id,
             fingerprint: fingerprint.into(),
             listens_until: OnceLock::new(),
-            released: CancellationToken::new(),
+            ends_wait: CancellationToken::new(),
             agreement: Mutex::default(),
             keyspaces: Mutex::default(),
             faults,
@@ -72,19 +72,19 @@ impl Shared {
 
     /// The cluster exists, so clients should turn to its other members.
     pub fn release_requests(&self) {
-        self.released.cancel();
+        self.ends_wait.cancel();
     }
 
     pub fn holds_requests(&self) -> bool {
         !self.is_open()
-            && !self.released.is_cancelled()
+            && !self.ends_wait.is_cancelled()
             && self.listens_until.get().is_some_and(|until| Instant::now() < *until)
     }
 
     /// Like [`Self::is_open`], after waiting while the node holds requests.
     pub async fn admits(&self) -> bool {
         if let Some(until) = self.listens_until.get().filter(|_| !self.is_open()) {
-            let opened = self.released.run_until_cancelled(self.opened());
+            let opened = self.ends_wait.run_until_cancelled(self.opened());
             let _ = Box::pin(tokio::time::timeout_at(*until, opened)).await;
         }
         self.is_open()

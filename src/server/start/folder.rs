@@ -18,8 +18,9 @@ use std::sync::Arc;
 /// Migrates, and answers health checks meanwhile, so that no supervisor restarts the node.
 pub async fn migrate(config: &NodeConfig, http: &mut Listener) -> Result<(), ServeError> {
     let config = config.clone();
+    let migration = move || quorate_folder::migrate(&config, false);
     let ended = tokio::select! {
-        ended = tokio::task::spawn_blocking(move || quorate_folder::migrate(&config, false)) => ended,
+        ended = tokio::task::spawn_blocking(migration) => ended,
         never = show_life(http) => match never {},
     };
     let panicked = |reason: String| ServeError::Ended { what: "the migration", reason };

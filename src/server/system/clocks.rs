@@ -1,4 +1,4 @@
-//! The clocks of a node. Only this module of the server reads the time.
+//! The clocks of a node. The protocol gets its time only from here.
 
 use parking_lot::Mutex;
 use quorate_faults::{Clock, ClockFault};

@@ -7,7 +7,7 @@
 //!
 //! So the node knows one kind of session, and gRPC costs only those who use it.
 
-pub mod bounds;
+mod bounds;
 mod compaction;
 mod counters;
 mod deadline;

@@ -2,6 +2,7 @@
 
 use super::error::Problem;
 use super::value::{EMBEDDED_JSON, Found};
+use crate::node::losses;
 use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -147,7 +148,7 @@ pub fn status(
         "hints_dropped": status.hints_dropped,
         "hints_paused": status.hints_paused,
         "problem": Some(&status.problem).filter(|problem| !problem.is_empty()),
-        "warnings": Vec::from_iter(crate::node::losses::warning(report).iter().chain(&report.warnings)),
+        "warnings": Vec::from_iter(losses::warning(report).iter().chain(&report.warnings)),
         "hot_keys": super::activity::hot_keys(status),
         "members": members,
     }))
