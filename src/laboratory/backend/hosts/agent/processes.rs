@@ -19,7 +19,7 @@ use std::process::{Child, Stdio};
 use std::time::Duration;
 
 /// Detection and moving times are read from the logs, whatever else the user leaves out.
-const DETECTIONS: &str = ",quorate_server::driver=info,quorate_server::shared=info";
+const DETECTIONS: &str = ",quorate_server::driver=info,quorate_server::node::shared=info";
 /// The signals of faults whose numbers differ between systems. They travel by name.
 const NAMED: [(Signal, &str); 2] = [(Signal::STOP, "STOP"), (Signal::CONT, "CONT")];
 
