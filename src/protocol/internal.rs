@@ -19,13 +19,13 @@ use quorate_storage::{Engine, Write};
 use quorate_strategies::NodeId;
 use std::sync::Arc;
 
-pub use crate::blocks::{BlockJob, BlockResult, BlockSizes};
-pub use crate::coordinator::Purpose;
-pub use crate::passed_time::{Age, Uptime};
-pub use crate::summary::journal::{TORN, is_entry as ends_round};
-pub use crate::watch::{Decision, Holding, Sight, Watched};
-pub use crate::watch::{ballots, coming_owners, owners_at, place_of, token_of};
-pub use crate::witnesses::Marks;
+pub use crate::context::purpose::Purpose;
+pub use crate::context::watch::{Decision, Holding, Sight, Watched};
+pub use crate::context::watch::{ballots, coming_owners, owners_at, place_of, token_of};
+pub use crate::jobs::summary::journal::{TORN, is_entry as ends_round};
+pub use crate::replica::blocks::{BlockJob, BlockResult, BlockSizes};
+pub use crate::streaming::witnesses::Marks;
+pub use crate::time::passed_time::{Age, Uptime};
 
 /// All that a node is told when it starts.
 pub struct Start {

@@ -22,20 +22,26 @@
 //! # Reading order
 //!
 //! Begin with the crate `api`, which has all messages. Then read `coordinator/write.rs`,
-//! `replica/mod.rs`, `coordinator/read.rs` and `membership/mod.rs`. `node/` connects the parts. The
-//! other modules are tools:
+//! `replica/mod.rs`, `coordinator/read.rs` and `membership/mod.rs`.
 //!
-//! * `key_protocol`: whether a key uses quorums or Paxos, and what follows from that.
-//! * `routing`: which nodes own a key. The **owners** of a key are the N replicas that store it,
-//!   its preference list.
-//! * `quorum`: how many of the owners must answer.
-//! * `clock`: the hybrid logical clock for versions.
-//! * `peer_clocks`: converts deadlines from a peer's clock to this node's clock.
-//! * `table` and `wheel`: the requests in progress, and their deadlines.
-//! * `jobs`, `tokens` and `walk`: the budget of background jobs, and their scans of some ranges.
-//! * `blocks`: the work of streaming that other threads do.
-//! * `step_context` and `view`: what a part can use and see of the others.
-//! * `internal`: how our own shells start a node and step it.
+//! The modules are layers. Each uses only those above it in this table.
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `cluster` | Settings, members, the owners of a key, quorums, and storage keys |
+//! | `io` | Inputs, effects, the status and the counters |
+//! | `time` | The clock for versions, the clocks of peers, pauses, and time that has passed |
+//! | `records` | Keyspaces, and what a record means under quorums and under Paxos |
+//! | `membership` | Heartbeats, failure detection, gossip, and whom a read asks |
+//! | `jobs` | The budget of background jobs, their scans, and the Merkle summary |
+//! | `context` | What the parts below can use during a step |
+//! | `removal` | Expiry and deletion: every way in which data leaves a node |
+//! | `replica` | This node's records |
+//! | `coordinator` | Reads, writes, Paxos and scans; hinted handoff and anti-entropy |
+//! | `streaming` | Filling an empty disk, a disk that has gone back, or new ranges |
+//! | `health` | Readiness, and which requests the cluster can serve |
+//! | `epochs` | Proposals for the next members, factor, keyspaces and features |
+//! | `node` | Founds a cluster, starts the parts, and passes each input to one of them |
 //!
 //! # Invariants
 //!
@@ -50,7 +56,7 @@
 //!   its own write.
 //! * The size of all tables is limited. If one is full, the request fails as overloaded.
 //!
-//! `audit` asserts those that one node can check, in debug builds and in the simulator.
+//! `node/audit.rs` asserts those that one node can check, in debug builds and in the simulator.
 //!
 //! # Caveats
 //!
@@ -64,77 +70,41 @@
 //!   others have replaced it. That takes a key that is written faster than reads can repair it, or
 //!   a write that the newer one overtakes on its way to one owner while another one is silent.
 
-mod acceptor;
-mod audit;
-#[doc(hidden)]
-pub mod availability;
-mod blocks;
-mod bootstrap;
-mod branch;
-mod census;
-mod cleanup;
-mod clock;
-mod clock_steps;
+mod cluster;
+mod context;
 mod coordinator;
-pub mod cursor;
-mod delays;
 mod deprecated;
-mod doubt;
-mod dues;
-mod epoch_check;
 mod epochs;
-mod expiry_index;
-mod floor;
-pub mod founding;
+mod health;
 #[doc(hidden)]
 pub mod internal;
 mod io;
 mod jobs;
-mod key_protocol;
-mod keyspaces;
-mod locations;
 mod membership;
 mod node;
-mod notes;
-mod overlap;
-mod passed_time;
-mod peer_clocks;
-mod placing;
-mod purge;
-mod quorum;
-mod readiness;
-mod relay;
+mod records;
+mod removal;
 mod replica;
-mod routing;
-mod settings;
-mod status;
-mod step_context;
-pub mod storage;
-mod summary;
-mod suspension;
-mod table;
+mod streaming;
 #[cfg(test)]
 mod tests;
-mod tickets;
-mod tokens;
-pub mod topology;
-mod view;
-mod walk;
-mod watch;
-mod wheel;
-mod witnesses;
+mod time;
 
-pub use branch::Branch;
-pub use clock::next_actor;
+pub use cluster::routing::Routing;
+pub use cluster::settings::{Address, BadSettings, Boot, Settings, keeps_copies};
+pub use cluster::{cursor, storage, topology};
 #[doc(hidden)]
 pub use coordinator::{Preparation, apply_atomic};
-pub use delays::{DelayHistogram, Delays};
-pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
-pub use node::Node;
-pub use placing::{Placed, Placing};
-pub use readiness::{CLOCK_AHEAD, HAS_LEFT};
-pub use routing::Routing;
-pub use settings::{Address, BadSettings, Boot, Settings, keeps_copies};
-pub use status::{
+pub use epochs::placing::{Placed, Placing};
+pub use health::availability;
+pub use health::readiness::HAS_LEFT;
+pub use io::branch::Branch;
+pub use io::delays::{DelayHistogram, Delays};
+pub use io::status::{
     Counters, Health, Histogram, InFlight, MemberChange, MemberStatus, Outcomes, Status,
 };
+pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
+pub use node::Node;
+pub use node::founding;
+pub use time::clock::CLOCK_AHEAD;
+pub use time::clock::next_actor;

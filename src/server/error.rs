@@ -2,7 +2,7 @@
 
 use quorate_config::Address;
 use quorate_engine::EngineError;
-use quorate_folder::{FolderError, Identity};
+use quorate_folder::FolderError;
 use quorate_protocol::BadSettings;
 use quorate_security::SecurityError;
 use quorate_strategies::internal::Breach;

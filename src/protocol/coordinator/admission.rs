@@ -19,8 +19,8 @@
 //!   one again. It may take half of the timeout.
 //! * Large probes are rare. If they hit slow ranges, large writes to healthy ones are refused, too.
 
-use crate::audit::Balance;
-use crate::step_context::StepContext;
+use crate::context::Balance;
+use crate::context::StepContext;
 use quorate_api::room::{SIZE_CLASSES, change_bytes, has_room, size_class};
 use quorate_api::{Failure, Level, Message, Refused, RequestId};
 use quorate_config::{Limits, REPLICAS_MAX};

@@ -23,9 +23,11 @@
 //!
 //! * A node whose disk cannot read all records does not compare them.
 
-use crate::step_context::StepContext;
-use crate::table::Table;
-use crate::{Effect, Ticket, storage, walk};
+use crate::cluster::storage;
+use crate::context::StepContext;
+use crate::context::table::Table;
+use crate::jobs::walk;
+use crate::{Effect, Ticket};
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use quorate_api::Message;
 use quorate_api::extension::{Extension, Hashes};
@@ -324,7 +326,7 @@ fn begin(ctx: &mut StepContext, peer: NodeId) -> bool {
 }
 
 fn can_compare(ctx: &StepContext) -> bool {
-    ctx.summary.has_read_all() && !ctx.bootstrap.is_some_and(|it| it.is_new)
+    ctx.summary.has_read_all() && !ctx.bootstrap.is_some_and(|it| it.is_new())
 }
 
 fn send(ctx: &mut StepContext, peer: NodeId, summary: Bytes) {

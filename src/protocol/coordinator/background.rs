@@ -1,12 +1,13 @@
 //! The work of a coordinator for which no client waits: handoff, anti-entropy, and the removal of
 //! tombstones. Each scans for keys, and then reads them from their owners.
 
+use super::fallbacks::may_go;
 use super::handoff::{self, Delivery};
-use super::pager::{Entries, Job};
-use super::stand_ins::may_go;
 use super::{ClientRequest, Coordinator, Purpose};
-use crate::step_context::StepContext;
-use crate::{Counters, Ticket, storage};
+use crate::cluster::storage;
+use crate::context::StepContext;
+use crate::context::pager::{Entries, Job};
+use crate::{Counters, Ticket};
 use quorate_api::extension::Hashes;
 use quorate_api::{Message, jobs};
 use quorate_strategies::NodeId;

@@ -4,8 +4,8 @@
 //! already, and have taken writes by the rules of the next keyspace. So a read asks enough owners
 //! for both: then it meets one in the later epoch, which refuses it.
 
-use crate::key_protocol::KeyProtocol;
-use crate::step_context::StepContext;
+use crate::context::StepContext;
+use crate::records::key_protocol::KeyProtocol;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Level, Operation, Request};
 

@@ -6,9 +6,9 @@
 use super::handoff::Delivery;
 use super::register::Action;
 use super::{ClientRequest, Coordinator, Kind, Pending, Proposal, Purpose, Read};
-use crate::key_protocol::KeyProtocol;
-use crate::routing::Set;
-use crate::step_context::StepContext;
+use crate::cluster::routing::Set;
+use crate::context::StepContext;
+use crate::records::key_protocol::KeyProtocol;
 use bytes::Bytes;
 use quorate_api::jobs::Job;
 use quorate_api::{Failure, RequestId};

@@ -1,7 +1,7 @@
 //! Refuses a request that needs more than its keyspace guarantees; see [`quorate_api::guard`].
 
-use crate::key_protocol::{KeyProtocol, STRIPPED_MS};
-use crate::step_context::StepContext;
+use crate::context::StepContext;
+use crate::records::key_protocol::{KeyProtocol, STRIPPED_MS};
 use quorate_api::guard::{Guarded, Writes};
 use quorate_api::{Failure, Operation, Request};
 

@@ -23,10 +23,11 @@
 //! * `limits.hints_mib` counts every missed write since this node has started, also of one key.
 //! * A write to a linearizable key leaves no hint. Anti-entropy finds what an owner has missed.
 
-use super::pager::{Entries, Job, Pager};
-use crate::step_context::StepContext;
-use crate::tickets::HINTS;
-use crate::{Effect, Space, storage};
+use crate::cluster::storage;
+use crate::context::StepContext;
+use crate::context::pager::{Entries, Job, Pager};
+use crate::io::tickets::HINTS;
+use crate::{Effect, Space};
 use bytes::Bytes;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

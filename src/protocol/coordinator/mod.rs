@@ -27,35 +27,36 @@
 mod admission;
 mod anti_entropy;
 mod background;
+pub(crate) mod census;
 mod changing;
-mod collection;
+mod fallbacks;
 mod gather;
 mod guard;
 mod handoff;
 mod nearby;
-mod pager;
+mod participants;
 mod pending;
 mod proposal;
-mod purpose;
 mod read;
 mod recorder;
 mod recount;
 mod register;
+pub(crate) mod relay;
 mod request;
 mod restore;
 mod scan;
 mod slack;
-mod stand_ins;
 mod streaks;
 mod turns;
+mod wheel;
 mod write;
 
-use super::key_protocol::KeyProtocol;
-use super::peer_clocks::Sender;
-use super::step_context::StepContext;
-use super::table::Table;
-use super::wheel::Wheel;
 use super::{ClientTag, Effect, InFlight, Timer};
+use crate::context::StepContext;
+use crate::context::UNTRACKED;
+use crate::context::table::Table;
+use crate::records::key_protocol::KeyProtocol;
+use crate::time::peer_clocks::Sender;
 use bytes::Bytes;
 use quorate_api::internal::sums;
 use quorate_api::{Failure, Message, Operation, Refused, Reply, Request, RequestId};
@@ -63,27 +64,25 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Change;
 use quorate_strategies::handoff::Kept;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use wheel::Wheel;
 
+use crate::context::purpose::Purpose;
+use crate::removal::collection::Collection;
 use admission::Admission;
 use anti_entropy::AntiEntropy;
-use collection::Collection;
+use fallbacks::StandIns;
 use handoff::Handoff;
 use pending::{ClientRequest, FollowUp, Kind, Pending, conclude};
 use proposal::Proposal;
-pub use purpose::Purpose;
 use read::Read;
 use recorder::Recorder;
 use register::Action;
 pub use register::apply_atomic;
 pub(crate) use request::sets_expiry;
 use scan::Scan;
-use stand_ins::StandIns;
 pub use turns::Preparation;
 use turns::Turns;
 use write::Write;
-
-/// The request id of repairs whose answers are ignored. No other request gets this id.
-const UNTRACKED: RequestId = 0;
 
 /// While so many requests wait, further ones get no longer timeout than the usual one. Otherwise a
 /// client could leave behind an hour of work, and no room for others.
@@ -93,7 +92,7 @@ const PATIENT: usize = 256;
 /// quarter of `limits.in_flight`.
 const REBUILDS: usize = 64;
 
-pub(super) struct Coordinator {
+pub(crate) struct Coordinator {
     pending: Table<Pending>,
     wheel: Wheel,
     /// When the `Sweep` timer fires, if it is set.
@@ -169,7 +168,7 @@ impl Coordinator {
         if let Some(by) = sums::amount(&request.operation) {
             request.operation = Operation::Increment(by);
         }
-        if tag != crate::step_context::OWN_TAG {
+        if tag != crate::context::OWN_TAG {
             request::check(ctx, protocol, &request)?;
             if !matches!(kind, Kind::Scan) {
                 self.admission.count(ctx, &request.key)?;
@@ -194,7 +193,7 @@ impl Coordinator {
             return Err(Failure::Overloaded { what });
         }
         if writes && ctx.is_ahead {
-            return Err(Failure::Overloaded { what: crate::readiness::CLOCK_AHEAD.to_string() });
+            return Err(Failure::Overloaded { what: crate::time::clock::CLOCK_AHEAD.to_string() });
         }
         let pending = match (operation, protocol) {
             (Operation::Scan(query), _) => Pending::Scan(Box::new(Scan::new(ctx, asked, *query)?)),

@@ -1,9 +1,9 @@
 //! Hints and anti-entropy prefer sources in this node's data centre.
 
 use super::Coordinator;
-use super::purpose::Purpose;
-use crate::routing::Owners;
-use crate::step_context::StepContext;
+use crate::cluster::routing::Owners;
+use crate::context::StepContext;
+use crate::context::purpose::Purpose;
 use quorate_api::Level;
 use quorate_strategies::NodeId;
 

@@ -2,12 +2,12 @@
 
 use super::gather::Completion;
 use super::proposal::Proposal;
-use super::purpose::Purpose;
 use super::read::Read;
 use super::scan::Scan;
 use super::write::Write;
-use crate::step_context::StepContext;
-use crate::watch::Sight;
+use crate::context::StepContext;
+use crate::context::purpose::Purpose;
+use crate::context::watch::Sight;
 use crate::{ClientTag, Counters, Outcomes};
 use bytes::Bytes;
 use quorate_api::internal::sums;
@@ -99,7 +99,7 @@ pub(super) fn conclude(ctx: &mut StepContext, tag: ClientTag, kind: Kind, reply:
     let outcomes = kind.outcomes(ctx.counters);
     match &reply {
         // The counters are of clients' requests.
-        _ if tag == crate::step_context::OWN_TAG => {}
+        _ if tag == crate::context::OWN_TAG => {}
         Reply::Read(_) | Reply::Written { .. } => outcomes.done += 1,
         Reply::Failed(Failure::TooFewReplicas { .. }) => outcomes.too_few_replicas += 1,
         Reply::Failed(Failure::TimedOut { .. }) => outcomes.timed_out += 1,
@@ -153,7 +153,7 @@ impl Pending {
     pub fn waiting_client(&self) -> Option<ClientTag> {
         let (tag, purpose) = self.origin();
         let is_of_client = matches!(purpose, Purpose::Reply | Purpose::Delete);
-        (is_of_client && tag != crate::step_context::OWN_TAG && self.is_waiting()).then_some(tag)
+        (is_of_client && tag != crate::context::OWN_TAG && self.is_waiting()).then_some(tag)
     }
 
     pub fn is_finished(&self) -> bool {

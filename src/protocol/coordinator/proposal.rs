@@ -21,7 +21,7 @@
 //!
 //! A write that is often skipped begins like a get. Clients that poll a lock would otherwise
 //! overtake its holder with their ballots. A get that finds an expired value goes on like a write,
-//! unless all owners have stripped it: see [`crate::acceptor`].
+//! unless all owners have stripped it: see [`crate::records::acceptor`].
 //!
 //! A repair begins like a get. If a majority holds the same value, the owners that are behind get
 //! its Accept once more, as if that had been delayed. Only otherwise does a repair propose.
@@ -48,12 +48,12 @@ use super::gather::Completion;
 use super::handoff::Delivery;
 use super::register::{Action, Command, Register, new_version};
 use super::{ClientRequest, FollowUp, Purpose, conclude, streaks};
-use crate::acceptor::{ballots, has_value};
-use crate::doubt::in_doubt_if;
-use crate::quorum::Quorum;
-use crate::routing::{Owners, Set};
-use crate::step_context::{OWN_TAG, StepContext};
-use crate::storage::SYSTEM_PREFIX;
+use crate::cluster::quorum::Quorum;
+use crate::cluster::routing::{Owners, Set};
+use crate::cluster::storage::SYSTEM_PREFIX;
+use crate::context::outcome::in_doubt_if;
+use crate::context::{OWN_TAG, StepContext};
+use crate::records::acceptor::{ballots, has_value};
 use bytes::Bytes;
 use phase::{Ending, Latest, Phase, Round};
 use quorate_api::atomic::program::Program;

@@ -28,14 +28,16 @@ mod moments;
 mod rebuild;
 
 use super::handoff::is_member;
-use super::purpose::Purpose;
-use super::{ClientRequest, FollowUp, Kind, UNTRACKED, conclude};
+use super::participants;
+use super::wheel::TICK_US;
+use super::{ClientRequest, FollowUp, Kind, conclude};
 use crate::Branch;
-use crate::quorum::Quorum;
-use crate::readiness::CLOCK_AHEAD;
-use crate::routing::{Owners, Set};
-use crate::step_context::StepContext;
-use crate::wheel::TICK_US;
+use crate::cluster::quorum::Quorum;
+use crate::cluster::routing::{Owners, Set};
+use crate::context::StepContext;
+use crate::context::UNTRACKED;
+use crate::context::purpose::Purpose;
+use crate::time::clock::CLOCK_AHEAD;
 use bytes::Bytes;
 use quorate_api::guarantees::ReadRepair;
 use quorate_api::{Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
@@ -112,8 +114,8 @@ impl Read {
         client: ClientRequest,
         purpose: Purpose,
     ) -> Result<Read, Failure> {
-        let owners = purpose.participants(ctx, &client);
-        let quorum = purpose.quorum(ctx, &client, &owners)?;
+        let owners = participants::of(purpose, ctx, &client);
+        let quorum = participants::quorum(purpose, ctx, &client, &owners)?;
         quorum.require(ctx.membership.alive(&owners))?;
         let timing = &ctx.settings.timing;
         let default_ms = match purpose {

@@ -2,7 +2,7 @@
 //! steps after each input, and keeps them by request.
 
 use super::pending::Pending;
-use crate::step_context::StepContext;
+use crate::context::StepContext;
 use crate::{ClientTag, Effect};
 use quorate_api::Message;
 use quorate_api::trace::{Event, Step};

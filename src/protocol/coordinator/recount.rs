@@ -2,7 +2,7 @@
 
 use super::{Coordinator, Pending};
 use crate::ClientTag;
-use crate::audit::Balance;
+use crate::context::Balance;
 
 impl Coordinator {
     fn waiting(&self) -> impl Iterator<Item = &Pending> {

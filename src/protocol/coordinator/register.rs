@@ -5,14 +5,14 @@
 //! Expiry is a write: the first round that finds a value past its time replaces it with a
 //! tombstone, and no client hears of it before a majority has accepted that. So a coordinator with
 //! a slower clock cannot bring the value back. Only a value that all owners have stripped needs no
-//! tombstone for that: see [`crate::acceptor`].
+//! tombstone for that: see [`crate::records::acceptor`].
 //!
 //! A TTL counts from the fastest wall clock that the coordinator knows, but it ends by a
 //! coordinator's own wall clock. So a known skew makes a lease longer rather than shorter.
 //!
-//! A value that only a [step](crate::clock_steps) of that clock has ended is *hidden*: requests see
-//! none, but it stays, and a write that would build on its absence is refused. The round still has
-//! it accepted again, since a renewal may be on its way.
+//! A value that only a [step](crate::time::clock_steps) of that clock has ended is *hidden*:
+//! requests see none, but it stays, and a write that would build on its absence is refused. The
+//! round still has it accepted again, since a renewal may be on its way.
 //!
 //! # The version of a delete
 //!
@@ -28,10 +28,10 @@ pub use atomic::apply_atomic;
 pub use command::{Action, Command};
 
 use crate::Branch;
-use crate::acceptor::{self, VERSION_BYTES};
-use crate::clock_steps::Expiry;
-use crate::readiness::CLOCK_AHEAD;
-use crate::step_context::StepContext;
+use crate::context::StepContext;
+use crate::records::acceptor::{self, VERSION_BYTES};
+use crate::time::clock::CLOCK_AHEAD;
+use crate::time::clock_steps::Expiry;
 use bytes::{BufMut, Bytes, BytesMut};
 use quorate_api::Failure;
 use quorate_api::atomic::program::Held;

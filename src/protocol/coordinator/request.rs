@@ -1,7 +1,7 @@
 //! Checks the requests of clients, and finds out what they change.
 
-use crate::key_protocol::KeyProtocol;
-use crate::step_context::StepContext;
+use crate::context::StepContext;
+use crate::records::key_protocol::KeyProtocol;
 use quorate_api::atomic::{Atomic, Expiry, Update};
 use quorate_api::{Failure, Operation, Request};
 use quorate_strategies::conflict::{Change, LOGICAL_BITS, Payload, SetChange};
@@ -83,7 +83,7 @@ pub fn sets_expiry(operation: &Operation, has_default: bool) -> bool {
             Some(kept) => kept.is_some(),
             None => sets_expiry(&it.operation, has_default),
         },
-        Operation::Restore(record) => crate::acceptor::expires_at_ms(record).is_some(),
+        Operation::Restore(record) => crate::records::acceptor::expires_at_ms(record).is_some(),
         Operation::Atomic(atomic) => match atomic.update {
             Update::Put { expiry, .. } | Update::Expire(expiry) => {
                 has_default || matches!(expiry, Expiry::AfterMs(_) | Expiry::AtMs(_))

@@ -5,9 +5,9 @@
 
 use super::register::Action;
 use super::{ClientRequest, Coordinator, Pending, Proposal, Write};
-use crate::acceptor::VERSION_BYTES;
-use crate::key_protocol::KeyProtocol;
-use crate::step_context::StepContext;
+use crate::context::StepContext;
+use crate::records::acceptor::VERSION_BYTES;
+use crate::records::key_protocol::KeyProtocol;
 use quorate_api::Failure;
 use quorate_strategies::conflict::{Change, Payload, Record};
 

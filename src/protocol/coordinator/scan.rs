@@ -20,11 +20,12 @@ mod probe;
 mod round;
 
 use super::gather::Gathered;
+use super::wheel::TICK_US;
 use super::{ClientRequest, FollowUp, conclude, describe};
-use crate::key_protocol::KeyProtocol;
-use crate::step_context::StepContext;
-use crate::wheel::TICK_US;
-use crate::{acceptor, cursor, storage};
+use crate::cluster::{cursor, storage};
+use crate::context::StepContext;
+use crate::records::acceptor;
+use crate::records::key_protocol::KeyProtocol;
 use bytes::Bytes;
 use probe::Probe;
 use quorate_api::scan::{self, Detail, Entry, LIMIT_MAX, ListRequest, PAGE_BYTES, Page};
@@ -384,7 +385,7 @@ impl Scan {
         let entry = match self.query.detail {
             Detail::Records => protocol.backed_up(record).map(|it| Entry::of_record(key, it)),
             _ if is_past_lease => None,
-            detail => match protocol.show(ctx, &record)? {
+            detail => match ctx.show(protocol, &record)? {
                 answer if answer.values.is_empty() => None,
                 _ if detail == Detail::Keys => Some(Entry::new(key, Answer::default())),
                 answer => Some(Entry::new(key, answer)),

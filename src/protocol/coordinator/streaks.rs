@@ -13,7 +13,7 @@
 //! * A won ballot is continued at most once, and only in its epoch.
 //! * To forget one costs only a Prepare.
 
-use crate::step_context::StepContext;
+use crate::context::StepContext;
 use quorate_api::Ballot;
 use quorate_strategies::KeyHash;
 use std::collections::HashMap;

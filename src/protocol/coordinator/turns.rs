@@ -17,8 +17,8 @@
 use super::proposal::Chosen;
 use super::streaks::{self, Streaks};
 use super::{Coordinator, Pending, Proposal};
-use crate::step_context::StepContext;
-use crate::watch::Sight;
+use crate::context::StepContext;
+use crate::context::watch::Sight;
 use bytes::Bytes;
 use quorate_api::RequestId;
 use quorate_api::atomic::program::{Held, Program};

@@ -41,13 +41,13 @@ mod epochs;
 mod remote;
 
 use super::admission::{Admission, Admitted};
+use super::wheel::TICK_US;
 use super::{ClientRequest, FollowUp, conclude, describe};
 use crate::Branch;
-use crate::doubt::in_doubt_if;
-use crate::quorum::Quorum;
-use crate::routing::{Owners, Set};
-use crate::step_context::StepContext;
-use crate::wheel::TICK_US;
+use crate::cluster::quorum::Quorum;
+use crate::cluster::routing::{Owners, Set};
+use crate::context::StepContext;
+use crate::context::outcome::in_doubt_if;
 use attempt::CurrentAttempt;
 use bytes::Bytes;
 use quorate_api::{Failure, KeyRequest, Message, Refused, Reply, RequestId};

@@ -9,8 +9,8 @@
 //! epoch, which orders it with membership changes and fences requests of nodes that missed it.
 
 use super::Epochs;
-use crate::topology::{ClusterState, EpochState};
-use crate::view::View;
+use crate::cluster::topology::{ClusterState, EpochState};
+use crate::health::view::View;
 use crate::{Effect, Space};
 use quorate_api::Message;
 use quorate_api::cluster::{Agreement, Features, InactiveFeature, MAINTENANCE};

@@ -3,7 +3,7 @@
 use super::Epochs;
 use super::fence::CANCELLED;
 use super::orders::{Progress, Pursuit, undecided};
-use crate::view::View;
+use crate::health::view::View;
 use quorate_api::Failure;
 use quorate_api::guarantees::Reads;
 use quorate_api::keyspace::{Alteration, Dropping, KEYSPACE_CHANGES, Keyspace, Obstacle};

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A value is an obstacle, unless the operator wants it deleted. Whatever else the members hold is
-//! voided in the second epoch, and each removes it by itself: see [`crate::purge`].
+//! voided in the second epoch, and each removes it by itself: see [`crate::removal::purge`].
 //!
 //! Reads go on meanwhile, unless the values are to be deleted. An operator may lift the fence.
 //!
@@ -17,9 +17,9 @@
 //! need no search, because they hold no values.
 
 use super::Epochs;
-use crate::keyspaces::{Fence, Tolerated};
-use crate::topology::{ClusterState, EpochState};
-use crate::view::View;
+use crate::cluster::topology::{ClusterState, EpochState};
+use crate::health::view::View;
+use crate::records::keyspaces::{Fence, Tolerated};
 use crate::{ClientTag, Effect};
 use quorate_api::Message;
 use quorate_api::cluster::Agreement;

@@ -8,8 +8,8 @@
 //! disk, so the pledge outlasts a restart.
 
 use super::Epochs;
-use crate::topology::EpochState;
-use crate::view::View;
+use crate::cluster::topology::EpochState;
+use crate::health::view::View;
 use quorate_api::recovery::Recovery;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;

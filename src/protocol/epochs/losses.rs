@@ -1,7 +1,7 @@
 //! Records a possible loss in the agreement, and removes it when an operator has acknowledged it.
 //!
 //! A node that finds too few whole sources for a range serves it only after that record: see
-//! [`crate::bootstrap`]. Each step is an epoch, so no request is under way across it.
+//! [`crate::streaming`]. Each step is an epoch, so no request is under way across it.
 //!
 //! ```text
 //!   recorded ──► acknowledged ──► the affected owners read each other ──► ended
@@ -13,8 +13,8 @@
 use super::Epochs;
 use super::fence::REPEAT_US;
 use super::orders::{Progress, Pursuit, undecided};
-use crate::topology::EpochState;
-use crate::view::View;
+use crate::cluster::topology::EpochState;
+use crate::health::view::View;
 use quorate_api::Failure;
 use quorate_api::loss::Loss;
 use quorate_strategies::NodeId;

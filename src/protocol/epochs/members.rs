@@ -1,9 +1,9 @@
 //! When a change of the members may begin, and when it ends.
 
 use super::Epochs;
-use crate::overlap::Overlap;
-use crate::topology::{ClusterState, Lost, TopologyChange};
-use crate::view::View;
+use crate::cluster::overlap::Overlap;
+use crate::cluster::topology::{ClusterState, Lost, TopologyChange};
+use crate::health::view::View;
 use crate::{ClientTag, Effect, Health};
 use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;

@@ -2,8 +2,8 @@
 //! and it takes effect with the members and the factor that it was computed for.
 
 use super::Epochs;
-use crate::topology::EpochState;
-use crate::view::View;
+use crate::cluster::topology::EpochState;
+use crate::health::view::View;
 use quorate_api::placement::{PlacementState, REBALANCING};
 use quorate_strategies::Topology;
 

@@ -7,9 +7,10 @@
 //! ```
 //!
 //! [`Epochs`] only reads the rest of the node, through a [`View`]. It has one proposal at a time.
-//! [`crate::topology`] describes the protocol.
+//! [`crate::cluster::topology`] describes the protocol.
 
 mod agreement;
+mod creation;
 mod definitions;
 mod fence;
 mod lineage;
@@ -17,18 +18,18 @@ mod losses;
 mod members;
 mod memory;
 mod orders;
+pub(crate) mod placing;
 mod rebalance;
 mod recovery;
 mod relocation;
 mod resize;
 mod undecided;
-mod wishes;
 
 pub(crate) use lineage::Descent;
 
-use crate::storage::SYSTEM_PREFIX;
-use crate::topology::{EpochState, TopologyChange};
-use crate::view::View;
+use crate::cluster::topology::{EpochState, TopologyChange};
+use crate::cluster::topology::{agreement_key, epoch_key};
+use crate::health::view::View;
 use crate::{ClientTag, Effect};
 use bytes::Bytes;
 use quorate_api::cluster::SharedSettings;
@@ -50,7 +51,7 @@ pub(crate) struct Epochs {
     undecided_us: Option<u64>,
     settled_us: u64,
     verification: fence::Verification,
-    wishes: wishes::Wishes,
+    creations: creation::Creations,
     orders: Vec<orders::Pursuit>,
     poll: recovery::Poll,
     planning: Option<Box<rebalance::Planning>>,
@@ -96,19 +97,6 @@ impl Proposed {
     }
 }
 
-pub(crate) fn epoch_key(epoch: u64) -> Bytes {
-    [SYSTEM_PREFIX, format!("epoch/{epoch}").as_bytes()].concat().into()
-}
-
-fn agreement_key(epoch: u64) -> Bytes {
-    [SYSTEM_PREFIX, format!("agreement/{epoch}").as_bytes()].concat().into()
-}
-
-/// The system keys on which the committee of an epoch votes.
-pub(crate) fn open_keys(epoch: u64) -> [Bytes; 2] {
-    [agreement_key(epoch), epoch_key(epoch + 1)]
-}
-
 impl Epochs {
     pub fn new(founding: SharedSettings) -> Epochs {
         Epochs {
@@ -120,7 +108,7 @@ impl Epochs {
             undecided_us: None,
             settled_us: 0,
             verification: Default::default(),
-            wishes: Default::default(),
+            creations: Default::default(),
             orders: Vec::new(),
             poll: Default::default(),
             planning: None,
@@ -188,7 +176,7 @@ impl Epochs {
         let next_factor = state.agreement.as_ref().and_then(|it| it.next_factor.clone());
         let factor = next_factor.unwrap_or_else(|| view.settings.replication.factor());
         let mut intent = Intent::new(state.members.next.clone()?, factor);
-        [_, intent.placement] = crate::routing::states(state.agreement.as_ref());
+        [_, intent.placement] = crate::cluster::routing::states(state.agreement.as_ref());
         Some(intent)
     }
 
@@ -240,7 +228,7 @@ impl Epochs {
     /// The operators' requests that have no reply yet.
     pub fn open_tags(&self) -> impl Iterator<Item = ClientTag> {
         let proposed = self.proposed.iter().filter_map(|it| it.tag);
-        let waiting = self.wishes.tags().chain(self.orders.iter().map(|it| it.tag));
+        let waiting = self.creations.tags().chain(self.orders.iter().map(|it| it.tag));
         proposed.chain(self.deferred.iter().map(|it| it.0)).chain(waiting)
     }
 

@@ -4,10 +4,10 @@
 //! order fails once it has made no progress for some time.
 
 use super::Epochs;
+use super::creation::MAX_WAITING;
 use super::fence::{REPEAT_US, patience_us};
-use super::wishes::MAX_WAITING;
-use crate::doubt::in_doubt_if;
-use crate::view::View;
+use crate::context::outcome::in_doubt_if;
+use crate::health::view::View;
 use crate::{ClientTag, Effect};
 use bytes::Bytes;
 use quorate_api::keyspace::Keyspace;

@@ -13,16 +13,16 @@
 //! themselves is kept out by [`super::lineage`]. Epoch e + 1 is an ordinary forced move.
 //!
 //! Empty disks vote here, too. Those that have accepted the recovery are admitted by it: see
-//! [`crate::epoch_check`]. So a recovery without any lost member is the way on after most disks
-//! were lost.
+//! [`crate::streaming::epoch_check`]. So a recovery without any lost member is the way on after
+//! most disks were lost.
 
 use super::Epochs;
 use super::lineage::accepted_state;
 use super::members::check_clean;
 use super::orders::{Progress, Pursuit};
-use crate::acceptor;
-use crate::topology::EpochState;
-use crate::view::View;
+use crate::cluster::topology::EpochState;
+use crate::health::view::View;
+use crate::records::acceptor;
 use quorate_api::cluster::Agreement;
 use quorate_api::extension::{Extension, Vote};
 use quorate_api::factor::Factor;

@@ -6,8 +6,8 @@
 use super::Epochs;
 use super::members::allowed;
 use super::orders::{Progress, Pursuit, undecided};
-use crate::topology::TopologyChange;
-use crate::view::View;
+use crate::cluster::topology::TopologyChange;
+use crate::health::view::View;
 use quorate_api::Failure;
 use quorate_api::cluster::RACKS;
 use quorate_api::recovery::RECOVERY;

@@ -10,8 +10,8 @@
 
 use super::Epochs;
 use super::members::allowed_for;
-use crate::topology::{ClusterState, EpochState, TopologyChange};
-use crate::view::View;
+use crate::cluster::topology::{ClusterState, EpochState, TopologyChange};
+use crate::health::view::View;
 use crate::{ClientTag, Effect};
 use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;

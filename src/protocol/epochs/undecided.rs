@@ -7,10 +7,10 @@
 
 use super::{Epochs, epoch_key};
 use crate::Effect;
-use crate::storage::SYSTEM_PREFIX;
-use crate::tickets::NEXT_EPOCH;
-use crate::topology::ClusterState;
-use crate::view::View;
+use crate::cluster::storage::SYSTEM_PREFIX;
+use crate::cluster::topology::ClusterState;
+use crate::health::view::View;
+use crate::io::tickets::NEXT_EPOCH;
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_api::extension::{Extension, Witness};

@@ -1,8 +1,8 @@
 //! Which members are slow or far away, and whom to ask first.
 
 use super::{Membership, SLOW_US};
-use crate::quorum::Quorum;
-use crate::routing::{Owners, Set};
+use crate::cluster::quorum::Quorum;
+use crate::cluster::routing::{Owners, Set};
 use crate::{Health, Settings};
 use quorate_api::RequestId;
 use quorate_strategies::NodeId;

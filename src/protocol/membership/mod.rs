@@ -59,10 +59,10 @@ mod monitoring;
 pub(crate) mod selecting;
 mod watchers;
 
-use super::routing::{Owners, Set};
-use super::status::MemberChange;
 use super::{Boot, Counters, Effect, Event, Health, MemberStatus, Now, Settings, Timer};
-pub(super) use liveness::Beat;
+use crate::cluster::routing::{Owners, Set};
+use crate::io::status::MemberChange;
+pub(crate) use liveness::Beat;
 use liveness::{Contact, FAREWELL, Heard, Liveness};
 use quorate_api::{MemberState, Message};
 use quorate_strategies::partitioning::Share;
@@ -80,7 +80,7 @@ const SLOW_US: u64 = 5_000_000;
 /// time, and gets no hints meanwhile.
 const FLAPPING_US: u64 = 600_000_000;
 
-pub(super) struct Membership {
+pub(crate) struct Membership {
     id: NodeId,
     incarnation: u64,
     /// Ascending by id, this node included.
@@ -193,7 +193,7 @@ impl Member {
 }
 
 /// What membership can use while the node handles one input.
-pub(super) struct MembershipContext<'a> {
+pub(crate) struct MembershipContext<'a> {
     pub now: Now,
     pub counters: &'a mut Counters,
     pub out: &'a mut Vec<Effect>,
@@ -214,7 +214,7 @@ impl MembershipContext<'_> {
 }
 
 /// Whether an incarnation is possible. Incarnations are Unix times in seconds, or slightly higher.
-pub(super) fn is_plausible(incarnation: u64, now: Now) -> bool {
+pub(crate) fn is_plausible(incarnation: u64, now: Now) -> bool {
     incarnation <= (now.wall_us / 1_000_000).saturating_add(YEAR_S)
 }
 

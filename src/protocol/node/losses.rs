@@ -1,12 +1,10 @@
 //! Refuses the linearizable keys that may have gone back, until an operator has acknowledged that.
 //!
 //! Until then the lost folders may come back. So such a key takes part in no Paxos round, which
-//! would give an old value a newer ballot, and no restored disk sheds it.
+//! would give an old value a newer ballot, and no restored disk discards it.
 
-use crate::key_protocol::KeyProtocol;
-use crate::keyspaces::Keyspaces;
-use crate::routing::Routing;
-use crate::step_context::StepContext;
+use crate::cluster::routing::Routing;
+use crate::context::loss::affects_key;
 use crate::{Effect, Node, Now};
 use quorate_api::loss::Loss;
 use quorate_api::scan::Detail;
@@ -17,23 +15,6 @@ fn affects_scan(loss: &Loss, routing: &Routing, locks: &[String], prefix: &[u8])
     let overlaps =
         |it: &String| it.as_bytes().starts_with(prefix) || prefix.starts_with(it.as_ref());
     locks.iter().any(overlaps) && routing.owner_sets().any(|owners| loss.affects(owners))
-}
-
-fn affects_key(loss: &Loss, routing: &Routing, keyspaces: &Keyspaces, key: &[u8]) -> bool {
-    matches!(keyspaces.protocol(key), KeyProtocol::Paxos { is_system: false })
-        && loss.affects(routing.owners(key))
-}
-
-impl<'a> StepContext<'a> {
-    #[inline]
-    pub(crate) fn loss(&self) -> Option<&'a Loss> {
-        self.agreement?.loss.as_ref()
-    }
-
-    /// The loss because of which a key must stay as it is.
-    pub(crate) fn loss_of(&self, key: &[u8]) -> Option<&'a Loss> {
-        self.loss().filter(|loss| affects_key(loss, self.routing, self.keyspaces, key))
-    }
 }
 
 impl Node {

@@ -1,7 +1,7 @@
 //! Drives the jobs that keep this node's disk and its summary in order, and reports on all jobs.
 
-use crate::step_context::StepContext;
-use crate::view::View;
+use crate::context::StepContext;
+use crate::health::view::View;
 use crate::{Effect, Input, Node, Now, Ticket};
 use bytes::Bytes;
 use quorate_api::cluster::STRIPPING;
@@ -26,7 +26,7 @@ impl Node {
 
     /// About how many bytes of tombstones and expired values wait for the next pass.
     pub fn due_bytes(&self) -> u64 {
-        self.dues.due_bytes()
+        self.backlog.due_bytes()
     }
 
     /// The summary of its records, for [`Node::import_summary`] at the next start. Call it after
@@ -51,12 +51,12 @@ impl Node {
         self.summary.advance_scrub(&self.settings, now.wall_us);
         self.go_on_summarizing(now, out);
         // While blocks arrive, they pay for the states of their ranges.
-        if !self.intake.has_blocks() && !self.replica.is_loading() {
+        if !self.receiver.has_blocks() && !self.replica.is_loading() {
             self.summary.catch_up();
         }
         self.go_on_packing(now, out);
         self.go_on_cleaning(now, out);
-        self.with_census(now, out, crate::census::Census::go_on);
+        self.with_census(now, out, crate::coordinator::census::Census::go_on);
         self.begin_stripping(now, out);
         let (coordinator, replica, mut ctx) = self.split(now, out);
         replica.tend(&mut ctx);
@@ -78,11 +78,13 @@ impl Node {
     }
 
     fn begin_stripping(&mut self, now: Now, out: &mut Vec<Effect>) {
-        let is_due = self.replica.has_expired_values(now) && self.epochs.is_active(STRIPPING);
-        self.passed_time.follow(&view!(self), now, is_due);
+        let is_due = self.replica.stripping.is_due(now) && self.epochs.is_active(STRIPPING);
+        let (view, grace_ms) = (view!(self), self.settings.timing.grace_ms());
+        self.passed_time
+            .follow((now, grace_ms), view.is_ahead, is_due, || view.slowest_clock_us(now));
         if is_due && !self.time.is_ahead() {
             let (_, replica, ctx) = self.split(now, out);
-            replica.strip(&ctx);
+            replica.stripping.begin(&ctx);
         }
     }
 
@@ -96,7 +98,7 @@ impl Node {
             (Job::Census, self.census.progress()),
             (Job::Search, search),
             (Job::Purge, self.purger.progress()),
-            (Job::StreamIn, self.intake.bootstrap().map(|it| it.progress())),
+            (Job::StreamIn, self.receiver.bootstrap().map(|it| it.progress())),
         ];
         for (job, done) in own.into_iter().chain(self.coordinator.progress()) {
             self.jobs.observe(job, now_us, done);
@@ -105,8 +107,8 @@ impl Node {
 
     fn go_on_summarizing(&mut self, now: Now, out: &mut Vec<Effect>) {
         // Their removals take no latch.
-        let sheds = self.intake.shedding.as_ref().is_some_and(|it| it.is_removing());
-        if !self.is_purging() && !self.cleanup.is_removing() && !sheds {
+        let discards = self.receiver.discard.as_ref().is_some_and(|it| it.is_removing());
+        if !self.is_purging() && !self.cleanup.is_removing() && !discards {
             out.extend(self.summary.read_next(now.mono_us, &self.jobs, self.replica.unsaved()));
         }
     }

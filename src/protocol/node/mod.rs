@@ -13,16 +13,17 @@ macro_rules! view {
             membership: &$node.membership,
             peer_clocks: &$node.peer_clocks,
             replica: &$node.replica,
-            hearsay: &$node.hearsay,
-            bootstrap: $node.intake.bootstrap(),
-            is_blank: $node.intake.is_blank(),
+            peer_reports: &$node.peer_reports,
+            bootstrap: $node.receiver.bootstrap(),
+            is_blank: $node.receiver.is_blank(),
             is_ahead: $node.time.is_ahead(),
             awaits_witnesses: $node.witnesses.is_waiting(),
         }
     };
 }
 
-mod doubts;
+mod audit;
+pub mod founding;
 mod losses;
 mod maintenance;
 mod orders;
@@ -37,32 +38,33 @@ mod step;
 mod streaming;
 mod traces;
 mod transition;
+mod witnesses;
 
-use crate::audit::Audit;
-use crate::bootstrap::Intake;
-use crate::census::Census;
-use crate::cleanup::Cleanup;
-use crate::clock::Clock;
+use crate::context::{Loopback, StepContext};
 use crate::coordinator::Coordinator;
-use crate::dues::Dues;
+use crate::coordinator::census::Census;
+use crate::coordinator::relay::Relays;
 use crate::epochs::Epochs;
-use crate::floor::Floor;
+use crate::epochs::placing::Placer;
+use crate::health::readiness::PeerReports;
+use crate::health::view::View;
 use crate::jobs::Jobs;
-use crate::keyspaces::Keyspaces;
+use crate::jobs::backlog::Backlog;
+use crate::jobs::summary::RecordSummary;
 use crate::membership::{Membership, MembershipContext};
-use crate::passed_time::PassedTime;
-use crate::peer_clocks::PeerClocks;
-use crate::placing::Placer;
-use crate::purge::Purger;
-use crate::readiness::Hearsay;
-use crate::relay::Relays;
+use crate::records::floor::Floor;
+use crate::records::keyspaces::Keyspaces;
+use crate::removal::cleanup::Cleanup;
+use crate::removal::purge::Purger;
 use crate::replica::Replica;
-use crate::step_context::{Loopback, StepContext};
-use crate::summary::RecordSummary;
-use crate::suspension::Timekeeper;
-use crate::view::View;
-use crate::witnesses::Witnesses;
+use crate::streaming::Receiver;
+use crate::streaming::witnesses::Witnesses;
+use crate::time::clock::Clock;
+use crate::time::passed_time::PassedTime;
+use crate::time::peer_clocks::PeerClocks;
+use crate::time::suspension::Timekeeper;
 use crate::{Boot, Counters, Effect, Now, Routing, Settings};
+use audit::Audit;
 use quorate_strategies::handoff::HintKeeper;
 use std::sync::Arc;
 
@@ -72,9 +74,9 @@ pub struct Node {
     replica: Replica,
     pub(crate) membership: Membership,
     epochs: Epochs,
-    intake: Intake,
+    receiver: Receiver,
     /// For the jobs of other threads.
-    rules: Arc<crate::blocks::Rules>,
+    rules: Arc<crate::replica::blocks::Rules>,
     purger: Purger,
     cleanup: Cleanup,
     census: Census,
@@ -83,7 +85,7 @@ pub struct Node {
     time: Timekeeper,
     passed_time: PassedTime,
     peer_clocks: PeerClocks,
-    hearsay: Hearsay,
+    peer_reports: PeerReports,
     witnesses: Witnesses,
     audit: Option<Box<Audit>>,
     /// See [`crate::internal::Disk::may_be_empty`].
@@ -99,7 +101,7 @@ pub struct Node {
     clock: Clock,
     pub(crate) summary: RecordSummary,
     jobs: Jobs,
-    dues: Dues,
+    backlog: Backlog,
     floor: Floor,
     counters: Counters,
     expiry_floor_s: u64,
@@ -143,14 +145,14 @@ impl Node {
             keeps_copies: self.keeps_copies,
             summary: &mut self.summary,
             jobs: &mut self.jobs,
-            dues: &mut self.dues,
+            backlog: &mut self.backlog,
             floor: &mut self.floor,
             agreement: self.epochs.agreement(),
             membership: &mut self.membership,
             clock: &mut self.clock,
             counters: &mut self.counters,
             expiry_floor_s: &mut self.expiry_floor_s,
-            bootstrap: self.intake.bootstrap(),
+            bootstrap: self.receiver.bootstrap().map(|it| it as _),
             suspended_ms: self.time.suspended_ms(),
             is_ahead: self.time.is_ahead(),
             passed_s: self.passed_time.seconds.min(now.wall_us / 1_000_000),

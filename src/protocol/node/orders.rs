@@ -1,6 +1,6 @@
 //! Takes the orders of operators, and the votes that a recovery needs.
 
-use crate::epochs::epoch_key;
+use crate::cluster::topology::epoch_key;
 use crate::{ClientTag, Effect, Node, Now};
 use quorate_api::extension::Vote;
 use quorate_api::order::Order;
@@ -20,11 +20,11 @@ impl Node {
     /// Whether the cluster has recovered without this node. It then takes no request and no
     /// message. The shell must remember that, and call [`Node::fence`] at each start.
     pub fn is_fenced(&self) -> bool {
-        self.hearsay.is_fenced
+        self.peer_reports.is_fenced
     }
 
     pub fn fence(&mut self) {
-        self.hearsay.is_fenced = true;
+        self.peer_reports.is_fenced = true;
     }
 
     /// Whether this node takes nothing from a peer, because of a recovery.

@@ -1,6 +1,6 @@
 //! Hands this node's proposal for the next epoch to the coordinator, once its placement is ready.
 
-use crate::step_context::OWN_TAG;
+use crate::context::OWN_TAG;
 use crate::{Effect, Node, Now, Placed, Placing};
 use quorate_api::{Failure, Reply};
 

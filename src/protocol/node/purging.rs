@@ -1,6 +1,6 @@
 //! Connects the purges of the agreement with this node's disk.
 
-use crate::step_context::StepContext;
+use crate::context::StepContext;
 use crate::{Effect, Input, Node, Now, Space};
 
 impl Node {

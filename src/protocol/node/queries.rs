@@ -1,8 +1,10 @@
 //! What the shell can ask a node between two steps.
 
-use crate::availability::{Layout, Side};
-use crate::topology::{ClusterState, EpochState};
-use crate::{Counters, Health, InFlight, Node, Now, Space, Status, storage};
+use crate::cluster::storage;
+use crate::cluster::topology::{ClusterState, EpochState};
+use crate::context::bootstrap::Bootstrapping;
+use crate::health::availability::{Layout, Side};
+use crate::{Counters, Health, InFlight, Node, Now, Space, Status};
 use bytes::Bytes;
 use quorate_api::cluster::{Agreement, Hello, InactiveFeature, NodeInfo, SharedSettings};
 use quorate_api::guarantees::Guarantees;
@@ -37,7 +39,7 @@ impl Node {
         let (from, epoch) = (self.settings.id, self.routing.epoch());
         let (clock, incarnation) = (self.clock.peek(now.wall_us), self.boot.incarnation);
         let Now { mono_us: sent_us, wall_us } = now;
-        let (mut heard, votes) = (self.peer_clocks.heard(to, sent_us), self.intake.votes());
+        let (mut heard, votes) = (self.peer_clocks.heard(to, sent_us), self.receiver.votes());
         heard.mark = self.witnesses.echo_for(to);
         Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
     }
@@ -56,17 +58,17 @@ impl Node {
 
     /// Whether this node is still reading its data from the other owners.
     pub fn is_bootstrapping(&self) -> bool {
-        self.intake.bootstrap().is_some()
+        self.receiver.bootstrap().is_some()
     }
 
     /// Whether it does so because its disk was empty.
     pub fn has_empty_disk(&self) -> bool {
-        self.intake.bootstrap().is_some_and(|it| it.is_new)
+        self.receiver.bootstrap().is_some_and(|it| it.is_new)
     }
 
     /// Whether it has yet to read the range of this key.
     pub fn lacks(&self, key: &[u8]) -> bool {
-        self.intake.bootstrap().is_some_and(|it| it.lacks(&self.routing, key))
+        self.receiver.bootstrap().is_some_and(|it| it.lacks(&self.routing, key))
     }
 
     /// Whether this node holds no copy for an owner that was down.
@@ -143,7 +145,7 @@ impl Node {
             id: self.settings.id,
             incarnation: self.boot.incarnation,
             epoch: self.routing.epoch(),
-            newest_epoch: self.hearsay.newest_epoch().max(self.epoch()),
+            newest_epoch: self.peer_reports.newest_epoch().max(self.epoch()),
             ready: self.is_ready(),
             replicas: self.settings.replication.n,
             members: self
@@ -188,7 +190,7 @@ impl Node {
     /// What keeps this node from doing its part in requests.
     #[doc(hidden)]
     pub fn condition(&self) -> Condition {
-        let (view, bootstrap) = (self.view(), self.intake.bootstrap());
+        let (view, bootstrap) = (self.view(), self.receiver.bootstrap());
         let lacking = bootstrap.into_iter().flat_map(|it| it.lacking());
         let lacks = BTreeSet::from_iter(lacking.take(LACKING_MAX + 1).cloned());
         let held = |is_read| self.keyspaces.held(is_read).map(|it| it.name.clone()).collect();

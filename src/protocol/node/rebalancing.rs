@@ -1,7 +1,7 @@
 //! Runs the measurement for a rebalance, and shows its plan.
 
-use crate::census::Census;
-use crate::step_context::StepContext;
+use crate::context::StepContext;
+use crate::coordinator::census::Census;
 use crate::{Effect, Node, Now};
 use quorate_api::rebalance::Plan;
 

@@ -1,11 +1,12 @@
 //! Hands each message to the part of the node that it is for.
 
-use crate::clock::Drift;
+use crate::cluster::storage::SYSTEM_PREFIX;
+use crate::context::watch::Sight;
 use crate::membership::{self, Beat};
-use crate::peer_clocks::Sender;
-use crate::storage::SYSTEM_PREFIX;
-use crate::watch::Sight;
-use crate::{Effect, Event, Node, Now, suspension};
+use crate::time::clock::Drift;
+use crate::time::peer_clocks::Sender;
+use crate::time::suspension;
+use crate::{Effect, Event, Node, Now};
 use quorate_api::extension::Extension;
 use quorate_api::scan::ListRequest;
 use quorate_api::{Header, Message, Refused};
@@ -51,7 +52,7 @@ impl Node {
             out.push(Effect::Event(Event::ClockDrift { peer: header.from, ahead_ms }));
             return;
         }
-        self.hearsay.heard(&header, now);
+        self.peer_reports.heard(&header, now);
         if let Some(missed_us) = suspension::missed_us(&self.peer_clocks, &header, now) {
             self.age(now, missed_us, out);
         }
@@ -130,8 +131,10 @@ impl Node {
                 let copies_bytes = coordinator.stand_ins.bytes(ctx.counters);
                 replica.request(&mut ctx, (from, sender), message, copies_bytes);
             }
-            Message::Stored { id, .. } | Message::Refused { id, .. } if self.intake.awaits(id) => {
-                self.intake.stored(now, id, &message);
+            Message::Stored { id, .. } | Message::Refused { id, .. }
+                if self.receiver.awaits(id) =>
+            {
+                self.receiver.stored(now, id, &message);
             }
             Message::Relay { request, record, others } => {
                 let write = (&request, &record);
@@ -239,7 +242,7 @@ impl Node {
             }
             Extension::AskBlock(question) => self.asked_for_block(now, from, question, out),
             Extension::Block(block) => self.take_block(now, from, block, out),
-            Extension::Witness(it) => self.intake.witnessed(from, it.id),
+            Extension::Witness(it) => self.receiver.witnessed(from, it.id),
             Extension::Mark(it) => self.witnesses.told(from, it.mark),
             Extension::AskTime(question) => {
                 let message = Extension::Time(self.passed_time.steps.answer(now, question)).into();

@@ -1,9 +1,9 @@
 //! The start and the step of [`crate::internal`].
 
 use crate::internal::{Data, Disk, Output, Signal, Start, Task, Uptime};
+use crate::jobs::summary::journal::Sealing;
 use crate::membership::selecting::Selecting;
-use crate::summary::journal::Sealing;
-use crate::witnesses::Witnesses;
+use crate::streaming::witnesses::Witnesses;
 use crate::{BadSettings, Input, Node, Now, Routing, Space};
 use quorate_storage::{Engine, Write};
 
@@ -17,11 +17,11 @@ impl Node {
         shell.audited_as.into_iter().for_each(|name| node.assert_invariants(name));
         node.placer.is_enabled = shell.computes_placements;
         node.coordinator.recorder.is_on = shell.explains_requests;
-        node.intake.set_block_sizes(shell.blocks);
+        node.receiver.set_block_sizes(shell.blocks);
         node.loopback.watched = shell.watches.then(Vec::new);
         node.may_be_empty = disk.may_be_empty;
-        node.intake.set_blank(disk.is_blank && disk.data != Data::Whole);
-        node.intake.age = disk.age;
+        node.receiver.set_blank(disk.is_blank && disk.data != Data::Whole);
+        node.receiver.age = disk.age;
         node.resume(&mut disk, shell.uptime, now);
         node.found_keyspaces(&disk.founding);
         node.negotiate(features, disk.fingerprint, disk.agreement);
@@ -39,13 +39,13 @@ impl Node {
         match disk.data {
             Data::Whole => {}
             Data::Lost => {
-                node.intake.doubt_records(&node.settings, now);
+                node.receiver.doubt_records(&node.settings, now);
                 node.bootstrap(now, &mut out.effects);
             }
             Data::Partial => node.bootstrap(now, &mut out.effects),
             Data::Unused => node.bootstrap_at_once(now, &mut out.effects),
         }
-        if disk.is_blank && !node.intake.is_blank() {
+        if disk.is_blank && !node.receiver.is_blank() {
             out.tasks.push(Task::KeepAdmission);
         }
         if let Some(epoch) = disk.outdated_by {
@@ -103,12 +103,12 @@ impl Node {
     }
 
     pub(crate) fn awaits_admission(&self) -> bool {
-        self.intake.bootstrap().is_some_and(|it| it.needs_operator())
+        self.receiver.bootstrap().is_some_and(|it| it.needs_operator())
     }
 
     #[inline]
     pub(crate) fn take_signal(&mut self, now: Now, signal: Signal, out: &mut Output) {
-        let (was_fenced, was_blank) = (self.is_fenced(), self.intake.is_blank());
+        let (was_fenced, was_blank) = (self.is_fenced(), self.receiver.is_blank());
         let effects = &mut out.effects;
         std::mem::swap(&mut out.steps, &mut self.coordinator.recorder.steps);
         match signal {
@@ -121,7 +121,7 @@ impl Node {
                 self.audited(now, false, effects, |it, out| it.take_result(now, result, out));
             }
             Signal::LoaderFree => {
-                self.audited(now, false, effects, |it, _| it.intake.free_loader())
+                self.audited(now, false, effects, |it, _| it.receiver.free_loader())
             }
         }
         std::mem::swap(&mut out.steps, &mut self.coordinator.recorder.steps);
@@ -137,7 +137,7 @@ impl Node {
         if !self.replica.block_jobs.is_empty() {
             out.tasks.extend(self.replica.block_jobs.drain(..).map(Task::Block));
         }
-        if was_blank && !self.intake.is_blank() {
+        if was_blank && !self.receiver.is_blank() {
             out.tasks.push(Task::KeepAdmission);
         }
         if self.is_fenced() && !was_fenced {

@@ -1,10 +1,10 @@
 //! Creates a node, and tells it what its disk and its file hold.
 
 use super::{
-    Audit, Clock, Coordinator, Epochs, Intake, Jobs, Keyspaces, Membership, RecordSummary, Relays,
-    Replica, Timekeeper,
+    Audit, Clock, Coordinator, Epochs, Jobs, Keyspaces, Membership, Receiver, RecordSummary,
+    Relays, Replica, Timekeeper,
 };
-use crate::blocks::Rules;
+use crate::replica::blocks::Rules;
 use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, keeps_copies};
 use quorate_api::cluster::{Agreement, Features};
 use quorate_api::guarantees::Defaults;
@@ -67,19 +67,19 @@ impl Node {
             coordinator: Coordinator::new(now.mono_us, sequence, ids, &settings),
             replica: Replica::new(sequence, members, settings.limits.in_flight),
             relays: Relays::new(sequence),
-            intake: Intake::new(),
+            receiver: Receiver::new(),
             purger: Default::default(),
             cleanup: Default::default(),
             census: Default::default(),
             placer: Default::default(),
             jobs: Jobs::new(&settings),
-            dues: Default::default(),
+            backlog: Default::default(),
             floor: Default::default(),
             expiry_floor_s: 0,
             counters: Default::default(),
             loopback: Default::default(),
             peer_clocks: Default::default(),
-            hearsay: Default::default(),
+            peer_reports: Default::default(),
             audit: cfg!(debug_assertions).then(|| Box::new(Audit::new(settings.id.to_string()))),
             may_be_empty: false,
             time: Timekeeper::new(now),
@@ -94,7 +94,7 @@ impl Node {
         let (membership, mut ctx) = node.membership_context(now, out);
         membership.start(&mut ctx, drawn);
         node.fetch_new_ranges(now, out);
-        node.intake.load_progress(out);
+        node.receiver.load_progress(out);
         node.decide(now, out, Epochs::load_next_epoch);
         let (coordinator, _, mut ctx) = node.split(now, out);
         coordinator.survey(&mut ctx);
@@ -122,7 +122,7 @@ impl Node {
             self.summary.follow(&self.settings, &self.routing);
             self.cleanup.begin(&self.settings, &self.routing);
             let now = self.time.stepped();
-            self.intake.enter_epoch(&self.routing, &self.settings, &mut self.clock, now);
+            self.receiver.enter_epoch(&self.routing, &self.settings, &mut self.clock, now);
         }
         self.epochs.negotiate(supported, fingerprint, stored);
         self.load_keyspaces();
@@ -130,7 +130,7 @@ impl Node {
 
     /// Creates those keyspaces of the node file that the cluster lacks. Unless the engine
     /// `suits_paxos`, each save of a linearizable key is followed by one for which
-    /// [`crate::storage::needs_sync`] holds. Both belong in one commit. Call it after
+    /// [`crate::cluster::storage::needs_sync`] holds. Both belong in one commit. Call it after
     /// [`Node::negotiate`].
     pub fn declare_keyspaces(&mut self, keyspaces: Vec<Keyspace>, suits_paxos: bool) {
         let existing = self.shared_settings().all_keyspaces();
@@ -151,17 +151,17 @@ impl Node {
     }
 
     /// Must be called before the first step if the disk is empty, that is, without
-    /// [`crate::storage::BOOTSTRAPPED`]. The node then reads its data from the other owners before
-    /// it answers requests as a replica.
+    /// [`crate::cluster::storage::BOOTSTRAPPED`]. The node then reads its data from the other
+    /// owners before it answers requests as a replica.
     pub fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
-        self.intake.begin(&self.routing, &self.settings, now);
+        self.receiver.begin(&self.routing, &self.settings, now);
         self.go_on_bootstrapping(now, out);
-        self.intake.load_progress(out);
+        self.receiver.load_progress(out);
     }
 
     /// The same for a node that has never run, on any disk. No write can have counted on it.
     pub fn bootstrap_at_once(&mut self, now: Now, out: &mut Vec<Effect>) {
-        self.intake.begin_at_once(&self.routing, &self.settings, now);
+        self.receiver.begin_at_once(&self.routing, &self.settings, now);
         self.go_on_bootstrapping(now, out);
     }
 }

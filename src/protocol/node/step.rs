@@ -1,14 +1,14 @@
 //! Hands each input to the part of the node that it is for.
 
+use crate::cluster::storage::SYSTEM_PREFIX;
+use crate::context::watch::Sight;
 use crate::coordinator;
-use crate::key_protocol::KeyProtocol;
-use crate::peer_clocks::Sender;
-use crate::storage::SYSTEM_PREFIX;
-use crate::tickets::{
-    BLOCKS, CENSUS, CLEANUP, FLOOR, HINTS, MARK, NEXT_EPOCH, PROGRESS, PURGE, REFUSALS, SHEDDING,
+use crate::io::tickets::{
+    BLOCKS, CENSUS, CLEANUP, DISCARD, FLOOR, HINTS, MARK, NEXT_EPOCH, PROGRESS, PURGE, REFUSALS,
     SUMMARY,
 };
-use crate::watch::Sight;
+use crate::records::key_protocol::KeyProtocol;
+use crate::time::peer_clocks::Sender;
 use crate::{ClientTag, Effect, Input, Node, Now, Preparation, Timer};
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Operation, Reply, Request, RequestId};
@@ -111,7 +111,7 @@ impl Node {
             Input::Removed(_) if self.settings.removed.contains(&self.settings.id) => {}
             Input::Removed(state) => self.told_topology(now, &state, out),
             Input::Stranger { epoch, is_foreign } => {
-                self.hearsay.called(epoch, is_foreign, self.routing.epoch())
+                self.peer_reports.called(epoch, is_foreign, self.routing.epoch())
             }
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),
@@ -130,8 +130,8 @@ impl Node {
             Input::Scanned { ticket: CLEANUP, .. } | Input::Saved { ticket: CLEANUP, .. } => {
                 self.cleaned(now, input, out)
             }
-            Input::Scanned { ticket: SHEDDING, .. } | Input::Saved { ticket: SHEDDING, .. } => {
-                self.go_on_shedding(now, Some(input), out)
+            Input::Scanned { ticket: DISCARD, .. } | Input::Saved { ticket: DISCARD, .. } => {
+                self.go_on_discarding(now, Some(input), out)
             }
             Input::Scanned { ticket: SUMMARY, result } => self.summarized(now, result, out),
             Input::Scanned { ticket: CENSUS, result } => {
@@ -141,7 +141,9 @@ impl Node {
             Input::Loaded { ticket: PURGE, .. }
             | Input::Scanned { ticket: PURGE, .. }
             | Input::Saved { ticket: PURGE, .. } => self.purged(now, input, out),
-            Input::Loaded { ticket: PROGRESS, result } => self.intake.resume(self.epoch(), result),
+            Input::Loaded { ticket: PROGRESS, result } => {
+                self.receiver.resume(self.epoch(), result)
+            }
             Input::Loaded { ticket: NEXT_EPOCH, result } => {
                 self.decide(now, out, |it, view, _| it.loaded_next(view, result))
             }
@@ -196,7 +198,7 @@ impl Node {
                 self.message(now, self.settings.id, Sender::own(), message, out);
             } else if let Some(reply) = self.loopback.reply.take() {
                 self.decided(now, reply, out);
-            } else if !self.intake.has_blocks() || !self.store_blocks(now, out) {
+            } else if !self.receiver.has_blocks() || !self.store_blocks(now, out) {
                 break;
             }
         }
@@ -302,7 +304,7 @@ impl Node {
     /// The machine was frozen for so long.
     pub(super) fn age(&mut self, now: Now, frozen_us: i64, out: &mut Vec<Effect>) {
         self.peer_clocks.stood_still(frozen_us, now.mono_us);
-        self.intake.age(frozen_us);
+        self.receiver.age(frozen_us);
         let (coordinator, _, mut ctx) = self.split(now, out);
         coordinator.age(&mut ctx, frozen_us as u64);
     }

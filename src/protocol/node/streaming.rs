@@ -1,9 +1,10 @@
 //! Moves ranges between replicas, and tells the members when this one has its own.
 
-use crate::blocks::{BlockResult, Outcome, Packed, Rules};
-use crate::bootstrap::{Answered, Content, LOST_US, Next, Page};
-use crate::epoch_check::Answer;
-use crate::floor::Floor;
+use crate::records::floor::Floor;
+use crate::replica::blocks::{BlockResult, Outcome, Packed, Rules};
+use crate::replica::pages::Page;
+use crate::streaming::epoch_check::Answer;
+use crate::streaming::{Answered, Content, LOST_US, Next};
 use crate::{Effect, Event, Health, Input, Node, Now};
 use quorate_api::cluster::STRIPPING;
 use quorate_api::internal::blocks::{AskBlock, Block};
@@ -14,7 +15,7 @@ use std::sync::Arc;
 impl Node {
     /// Begins to read the ranges that move to this node.
     pub(super) fn fetch_new_ranges(&mut self, now: Now, out: &mut Vec<Effect>) {
-        self.intake.enter_epoch(&self.routing, &self.settings, &mut self.clock, now);
+        self.receiver.enter_epoch(&self.routing, &self.settings, &mut self.clock, now);
         self.go_on_bootstrapping(now, out);
     }
 
@@ -24,18 +25,19 @@ impl Node {
             return;
         }
         if self.jobs.is_judging {
-            self.intake.review_admission(&self.routing, &self.settings, now);
+            self.receiver.review_admission(&self.routing, &self.settings, now);
         }
-        if self.intake.shedding.is_some() {
-            self.go_on_shedding(now, None, out);
+        if self.receiver.discard.is_some() {
+            self.go_on_discarding(now, None, out);
         }
         let parts = (&self.membership, &self.replica, &self.jobs);
-        let Some(next) = self.intake.go_on(&self.settings, parts, now, out) else { return };
+        let Some(next) = self.receiver.go_on(&self.settings, parts, now, out) else { return };
         let rules = Arc::clone(&self.rules);
+        let recent = self.receiver.bootstrap().map(|it| it.recent.clone()).unwrap_or_default();
         let (_, replica, mut ctx) = self.split(now, out);
         match next {
             Next::Fetch(pages) => pages.into_iter().for_each(|it| match it.block_bytes {
-                Some(_) => replica.survey(&ctx, it, Arc::clone(&rules)),
+                Some(_) => replica.survey(&ctx, it, Arc::clone(&rules), recent.clone()),
                 None => replica.fetch_missing(&mut ctx, it),
             }),
             Next::Finish => {
@@ -46,25 +48,25 @@ impl Node {
     }
 
     /// `result`: that of its storage operation.
-    pub(super) fn go_on_shedding(
+    pub(super) fn go_on_discarding(
         &mut self,
         now: Now,
         result: Option<Input>,
         out: &mut Vec<Effect>,
     ) {
-        let Some(mut shedding) = self.intake.shedding.take() else { return };
+        let Some(mut discard) = self.receiver.discard.take() else { return };
         let (_, replica, mut ctx) = self.split(now, out);
         match result {
-            Some(Input::Scanned { result, .. }) => shedding.scanned(&mut ctx, result),
+            Some(Input::Scanned { result, .. }) => discard.scanned(&mut ctx, result),
             Some(Input::Saved { result, .. }) => {
                 replica.read_only |= result.is_err();
-                shedding.saved();
+                discard.saved();
             }
-            _ => shedding.go_on(&mut ctx, |ctx| !replica.changes_what_it_lacks(ctx)),
+            _ => discard.go_on(&mut ctx, |ctx| !replica.changes_what_it_lacks(ctx)),
         }
-        match shedding.is_done() {
-            true => self.intake.has_shed(),
-            false => self.intake.shedding = Some(shedding),
+        match discard.is_done() {
+            true => self.receiver.has_discarded(),
+            false => self.receiver.discard = Some(discard),
         }
     }
 
@@ -73,7 +75,7 @@ impl Node {
         now.mono_us >= self.epochs.settled_us()
             && !self.is_purging()
             && epoch == self.epoch()
-            && (is_empty || self.intake.shedding.is_none())
+            && (is_empty || self.receiver.discard.is_none())
     }
 
     /// Handles a message about the data that a node reads from the other owners.
@@ -105,7 +107,7 @@ impl Node {
                 self.take_page(now, Answered { from, id, next, is_new, content }, floor, out);
             }
             Message::InEpoch { id, is_new, is_undecided } => {
-                self.intake.confirmed(from, id, Answer { is_new, is_undecided });
+                self.receiver.confirmed(from, id, Answer { is_new, is_undecided });
             }
             Message::AskEpoch { id, epoch } => {
                 self.epochs.confirm_epoch(&self.view(), from, (id, epoch), out);
@@ -120,10 +122,12 @@ impl Node {
             return;
         }
         self.floor.raise(floor, out);
-        self.intake.heard_floor(page.from, floor);
+        self.receiver.heard_floor(page.from, floor);
         let (cluster, counts) =
             ((&self.settings, &*self.routing), (&mut self.counters, &mut self.jobs));
-        let Some((id, records)) = self.intake.answered(cluster, counts, now, page) else { return };
+        let Some((id, records)) = self.receiver.answered(cluster, counts, now, page) else {
+            return;
+        };
         let (_, replica, mut ctx) = self.split(now, out);
         for (key, record) in records {
             replica.restore(&mut ctx, id, &key, record);
@@ -154,7 +158,7 @@ impl Node {
         if !self.may_stream(now, epoch, false) {
             return;
         }
-        let block_bytes = self.intake.block_sizes().map(|it| it.block_bytes.min(bytes as usize));
+        let block_bytes = self.receiver.block_sizes().map(|it| it.block_bytes.min(bytes as usize));
         let page = Page { peer, id, after, through, only_gained, block_bytes };
         let (_, replica, mut ctx) = self.split(now, out);
         match block_bytes {
@@ -181,7 +185,7 @@ impl Node {
             }
             Outcome::Loaded(loaded) => {
                 replica.release(&mut ctx, &loaded);
-                self.intake.loaded(now, loaded);
+                self.receiver.loaded(now, loaded);
             }
         }
     }
@@ -189,13 +193,13 @@ impl Node {
     /// Hands the blocks that wait to the replica. Returns whether that may have answered.
     pub(super) fn store_blocks(&mut self, now: Now, out: &mut Vec<Effect>) -> bool {
         while let Some(batch) =
-            self.intake.next_batch(now, &self.settings, |it| self.replica.holds_part_of(it))
+            self.receiver.next_batch(now, &self.settings, |it| self.replica.holds_part_of(it))
         {
             let rules = Arc::clone(&self.rules);
             let (_, replica, mut ctx) = self.split(now, out);
             replica.hold(&mut ctx, batch, rules);
         }
-        while let Some((id, key, record)) = self.intake.next_merge(now, &self.settings) {
+        while let Some((id, key, record)) = self.receiver.next_merge(now, &self.settings) {
             let (_, replica, mut ctx) = self.split(now, out);
             replica.restore(&mut ctx, id, &key, record);
         }

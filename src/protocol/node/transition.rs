@@ -1,8 +1,11 @@
 //! Carries out what was decided: all parts of the node switch to an epoch in the same step.
 
+use crate::cluster::routing;
+use crate::cluster::topology::{ClusterState, EpochState, SYSTEM_PREFIX};
+use crate::context::bootstrap::Bootstrapping;
 use crate::epochs::{Decision, Descent, Epochs};
-use crate::topology::{ClusterState, EpochState, SYSTEM_PREFIX};
-use crate::{Effect, Event, Node, Now, purge, routing};
+use crate::records::keyspaces::is_purged;
+use crate::{Effect, Event, Node, Now};
 use quorate_api::Reply;
 use quorate_api::cluster::{MAINTENANCE, REPLICATION};
 use quorate_api::internal::blocks::BLOCKS;
@@ -71,7 +74,7 @@ impl Node {
         }
         let keeps_owners = self.keeps_owners(&state);
         if self.epochs.has_accepted_recovery(self.epoch() + 1) {
-            self.intake.set_blank(false);
+            self.receiver.set_blank(false);
         }
         self.decide(now, out, |it, view, _| it.enter(view, keeps_owners));
         let (topology, next) = (self.settings.topology.clone(), self.settings.next.clone());
@@ -113,11 +116,11 @@ impl Node {
         if has_forgotten {
             // Their quorums are those of a cluster that is no more.
             coordinator.end_requests(&mut ctx, |key| !key.starts_with(SYSTEM_PREFIX), |_| true);
-            out.push(Effect::Remove { ticket: 0, key: crate::storage::BOOTSTRAPPED });
-            self.intake.doubt_records(&self.settings, now);
-            self.intake.begin(&self.routing, &self.settings, now);
+            out.push(Effect::Remove { ticket: 0, key: crate::cluster::storage::BOOTSTRAPPED });
+            self.receiver.doubt_records(&self.settings, now);
+            self.receiver.begin(&self.routing, &self.settings, now);
         }
-        if !keeps_owners || !self.intake.carry_over(self.epochs.loss()) {
+        if !keeps_owners || !self.receiver.carry_over(self.epochs.loss()) {
             self.fetch_new_ranges(now, out);
         }
         self.end_affected_requests(now, out);
@@ -129,7 +132,7 @@ impl Node {
         let (own, replication) = (self.cluster_state(), &self.settings.replication);
         // No move ends before each member has its data. So one that lacks it has missed none.
         let has_missed_no_move = state.epoch == own.epoch + 1
-            || own.next.is_none() && self.intake.bootstrap().is_some_and(|it| it.knows_epoch());
+            || own.next.is_none() && self.receiver.bootstrap().is_some_and(|it| it.knows_epoch());
         has_missed_no_move
             && (&own.members, &own.next, &own.removed, &own.lost)
                 == (&state.members, &state.next, &state.removed, &state.lost)
@@ -148,15 +151,14 @@ impl Node {
         let purges = self.agreement().into_iter().flat_map(|it| &it.purges);
         let purges = Vec::from_iter(purges.filter(|it| it.revision > revision).cloned());
         if !purges.is_empty() {
-            self.intake.forget_questions();
+            self.receiver.forget_questions();
         }
         // So that no job which goes on after an ended request takes up a void record.
         self.load_purges();
         let (coordinator, _, mut ctx) = self.split(now, out);
         let before = ctx.keyspaces;
-        let moves = |key: &[u8]| {
-            purge::covers(&purges, key) || all.iter().any(|it| before.would_take(it, key))
-        };
+        let moves =
+            |key: &[u8]| is_purged(&purges, key) || all.iter().any(|it| before.would_take(it, key));
         coordinator
             .end_requests(&mut ctx, moves, |prefix| purges.iter().any(|it| it.overlaps(prefix)));
         self.load_keyspaces();
@@ -172,23 +174,24 @@ impl Node {
         self.summary.refine(self.agreement().map_or(0, |it| it.refinement));
         self.summary.follow_terms(&self.settings, self.keyspaces.locks());
         self.follow_rules();
-        self.intake.can_spare = self.epochs.is_active(REPLICATION);
-        self.intake.can_pipeline = self.intake.can_spare && self.epochs.is_active(MAINTENANCE);
-        self.intake.can_ask_for_blocks = self.intake.can_pipeline && self.epochs.is_active(BLOCKS);
-        self.intake.guard(self.epochs.is_active(DISKS) && !self.may_be_empty);
+        self.receiver.can_spare = self.epochs.is_active(REPLICATION);
+        self.receiver.can_pipeline = self.receiver.can_spare && self.epochs.is_active(MAINTENANCE);
+        self.receiver.can_ask_for_blocks =
+            self.receiver.can_pipeline && self.epochs.is_active(BLOCKS);
+        self.receiver.guard(self.epochs.is_active(DISKS) && !self.may_be_empty);
         self.load_purges();
         self.assess();
     }
 
     pub(super) fn assess(&mut self) {
         self.keyspaces.assess(&self.settings);
-        self.intake.keep(self.keyspaces.guarantees(), &self.routing, &self.settings);
+        self.receiver.keep(self.keyspaces.guarantees(), &self.routing, &self.settings);
     }
 
     /// Does what is due for all keyspaces that are being created, and for all orders.
     pub(super) fn tend_keyspaces(&mut self, now: Now, out: &mut Vec<Effect>) {
         self.verify_fence(now, out);
-        let settled = self.decide(now, out, Epochs::tend_wishes);
+        let settled = self.decide(now, out, Epochs::tend_creations);
         self.keyspaces.settle(&settled);
         self.decide(now, out, Epochs::tend_orders);
     }

@@ -2,14 +2,16 @@
 
 use super::arrivals::VersionId;
 use super::latch::{Job, Latch, Work};
-use super::{
-    Change, Confirmation, Save, Saves, is_expired, refuse, search, space, stripping, tombstones,
-};
-use crate::key_protocol::KeyProtocol;
-use crate::step_context::StepContext;
-use crate::table::Table;
-use crate::watch::{Decision, Sight};
-use crate::{Effect, Event, acceptor, expiry_index, notes, storage};
+use super::{Change, Confirmation, Save, Saves, is_expired, refuse, removal, search, space};
+use crate::cluster::storage;
+use crate::context::StepContext;
+use crate::context::table::Table;
+use crate::context::watch::{Decision, Sight};
+use crate::records::acceptor;
+use crate::records::key_protocol::KeyProtocol;
+use crate::removal::stripping;
+use crate::removal::{expiry_index, notes};
+use crate::{Effect, Event};
 use bytes::Bytes;
 use quorate_api::{Message, Refused, room};
 use quorate_strategies::conflict::{self, Attempt, Issued, Record, Resolver, Stamp};
@@ -116,7 +118,7 @@ fn make(
     let (held, protocol) = (latch.record.as_ref(), ctx.protocol_of(client_key));
     let (mut token, mut newer_version) = (None, None);
     let admit =
-        |ballot| search::require_remnant(ctx, client_key, held).and(protocol.admit(ctx, ballot));
+        |ballot| search::require_remnant(ctx, client_key, held).and(ctx.admit(protocol, ballot));
     let record = match job {
         Job::Apply { change, context, attempt } => {
             issue(ctx, ctx.resolver_of(client_key), held, &change, context, attempt).map(|issued| {
@@ -137,10 +139,10 @@ fn make(
             Ok(protocol.merge(held, record))
         }
         Job::Strip { entry_s, passed_s } => {
-            Ok(stripping::stripped(ctx, latch, key, (entry_s, passed_s))?)
+            Ok(stripping::stripped(ctx, latch.record.as_ref(), key, (entry_s, passed_s))?)
         }
         Job::Collect { hash } => {
-            tombstones::collect(ctx, latch, &mut saves.open, key, hash);
+            removal::collect(ctx, latch, &mut saves.open, key, hash);
             return None;
         }
     };

@@ -5,7 +5,7 @@
 //! fencing token, which ends with the next use of the copy and with a restart. The rebuild learns
 //! it before it asks the others, and replaces the copy only if the token still holds.
 
-use crate::step_context::StepContext;
+use crate::context::StepContext;
 use quorate_api::Refused;
 use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_64_with_seed;

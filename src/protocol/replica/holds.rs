@@ -1,4 +1,5 @@
-//! While another thread [loads](crate::blocks) a span of keys, the changes to those keys wait.
+//! While another thread [loads](crate::replica::blocks) a span of keys, the changes to those keys
+//! wait.
 //!
 //! ```text
 //!   hold ─► a mark is saved ─► the load runs ─► release: the waiting changes load their records
@@ -10,11 +11,13 @@
 //! The mark makes all earlier saves durable before the table, as if that had gone through the log.
 
 use super::Replica;
-use crate::blocks::{Load, Loaded, Packed, Rules, Span, Work};
-use crate::notes::Times;
-use crate::step_context::StepContext;
-use crate::tickets::BLOCKS;
-use crate::{Effect, Ticket, storage};
+use super::blocks::{Load, Loaded, Packed, Rules, Work};
+use crate::cluster::storage;
+use crate::context::StepContext;
+use crate::io::tickets::BLOCKS;
+use crate::removal::notes::Times;
+use crate::storage::Span;
+use crate::{Effect, Ticket};
 use bytes::Bytes;
 use quorate_api::RequestId;
 use std::collections::VecDeque;

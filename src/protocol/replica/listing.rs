@@ -4,9 +4,10 @@
 //! only there. Replicas that are damaged in different places can then stand in for each other.
 
 use super::{Load, Replica, refuse};
-use crate::step_context::StepContext;
-use crate::storage::SYSTEM_PREFIX;
-use crate::{Effect, Ticket, cursor, storage};
+use crate::cluster::storage::SYSTEM_PREFIX;
+use crate::cluster::{cursor, storage};
+use crate::context::StepContext;
+use crate::{Effect, Ticket};
 use bytes::Bytes;
 use quorate_api::scan::ListRequest;
 use quorate_api::{Message, Refused};

@@ -11,7 +11,7 @@
 //! are saved with one fsync.
 //!
 //! Requests for linearizable keys are handled in the same way, but by the rules of Paxos
-//! ([`crate::acceptor`]).
+//! ([`crate::records::acceptor`]).
 //!
 //! # Invariants
 //!
@@ -28,27 +28,29 @@
 //!   longer knows which versions it has created for the key with the old id.
 
 mod arrivals;
-mod blocks;
+mod block_reads;
+pub(crate) mod blocks;
 mod change;
 mod damage;
 mod holds;
 mod latch;
 mod listing;
-mod pages;
+pub(crate) mod pages;
 mod reads;
 mod recount;
+mod removal;
 mod scans;
 mod search;
 mod space;
-mod stripping;
-mod tombstones;
 
-use super::key_protocol::KeyProtocol;
-use super::peer_clocks::Sender;
-use super::step_context::StepContext;
-use super::storage::SYSTEM_PREFIX;
-use super::table::Table;
-use super::{Branch, Effect, InFlight, Space, Ticket, storage};
+use crate::cluster::storage;
+use crate::cluster::storage::SYSTEM_PREFIX;
+use crate::context::StepContext;
+use crate::context::table::Table;
+use crate::records::key_protocol::KeyProtocol;
+use crate::removal::stripping::Stripping;
+use crate::time::peer_clocks::Sender;
+use crate::{Branch, Effect, InFlight, Space, Ticket};
 use arrivals::Arrivals;
 use bytes::Bytes;
 use change::{make_change, mark};
@@ -63,7 +65,7 @@ use search::Search;
 use space::Takes;
 use std::collections::hash_map::{Entry, HashMap};
 
-pub(super) struct Replica {
+pub(crate) struct Replica {
     latches: HashMap<Bytes, Latch, KeyHash>,
     loads: Table<Load>,
     saves: Saves,
@@ -85,11 +87,11 @@ pub(super) struct Replica {
     pub unsaved_marks: usize,
     pub search: Search,
     pages: pages::Pages,
-    blocks: blocks::Blocks,
+    blocks: block_reads::Blocks,
     holds: holds::Holds,
     /// For the shell.
-    pub block_jobs: Vec<crate::blocks::BlockJob>,
-    stripping: stripping::Stripping,
+    pub block_jobs: Vec<crate::replica::blocks::BlockJob>,
+    pub stripping: Stripping,
 }
 
 /// The most that changes may bring while they wait for their records.
@@ -371,7 +373,7 @@ impl Replica {
         if stand_in && job.is_some() && ctx.bootstrap.is_some_and(|it| !it.knows_epoch()) {
             return Err(Refused::Bootstrapping);
         }
-        if stand_in && ctx.bootstrap.is_some_and(|it| it.is_old) {
+        if stand_in && ctx.bootstrap.is_some_and(|it| it.is_old()) {
             return Err(Refused::Bootstrapping);
         }
         if self.is_full() {
@@ -426,7 +428,9 @@ impl Replica {
             Some(Load::Change { key, first }) => {
                 let has_failed = result.is_err();
                 self.make_waiting_changes(ctx, &key, first, result);
-                self.loaded_to_strip(ctx, &key, has_failed);
+                if self.stripping.loaded(ctx.now.mono_us, &key, has_failed) {
+                    self.go_on_stripping(ctx);
+                }
             }
             Some(Load::Copy { asked, storage_key }) => match result {
                 Ok(None) => self.read(ctx, asked, storage_key),
@@ -434,7 +438,7 @@ impl Replica {
             },
             Some(Load::Read { asked, hash }) => self.answer(ctx, asked, hash, result),
             Some(Load::Note { place, record }) if result == Ok(None) => {
-                tombstones::note_late(ctx, &place, &record);
+                removal::note_late(ctx, &place, &record);
             }
             _ => {}
         }

@@ -3,14 +3,14 @@
 //!
 //! Both read only the ranges that the one streams to the other. So a page may take several scans.
 
+use super::blocks::known_hash;
 use super::{Load, Replica};
-use crate::blocks::known_hash;
-use crate::bootstrap::Page;
+use crate::cluster::storage;
+use crate::cluster::tokens::Tokens;
+use crate::context::StepContext;
 use crate::jobs::PAGE;
-use crate::step_context::StepContext;
-use crate::tokens::Tokens;
-use crate::walk::{Walk, size};
-use crate::{storage, summary};
+use crate::jobs::walk::{Walk, size};
+use crate::records;
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_api::jobs::Job;
@@ -18,6 +18,18 @@ use quorate_strategies::conflict::Record;
 use quorate_strategies::{NodeId, Token};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
+
+/// The records that one question to a source is about.
+pub(crate) struct Page {
+    pub peer: NodeId,
+    pub id: u64,
+    pub after: Bytes,
+    /// The last storage key. None: to the end.
+    pub through: Option<Bytes>,
+    pub only_gained: bool,
+    /// The size of its block. None: it is read record by record.
+    pub block_bytes: Option<usize>,
+}
 
 /// A low rate means a slow link, so it makes the pages smaller.
 pub(super) const PAGES_PER_S: u64 = 100;
@@ -70,7 +82,7 @@ impl Replica {
             && let Some((page, known)) = self.pages.waiting.pop_front()
         {
             if self.may_send(ctx) {
-                let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
+                let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new());
                 self.begin_page(ctx, page, Some(Source { known, is_new }));
             }
         }
@@ -179,7 +191,7 @@ fn answer(ctx: &mut StepContext, page: Page, source: Source, entries: Vec<(Bytes
     for (place, record) in entries {
         let key = storage::client_key(&place);
         let is_shared = ctx.routing.streams_key(ctx.settings.id, peer, only_gained, &key);
-        let hash = || summary::hash(&place, &record).to_le_bytes();
+        let hash = || records::hash(&place, &record).to_le_bytes();
         if !is_shared || !known.is_empty() && known.contains(&hash()) {
             continue;
         }

@@ -1,8 +1,9 @@
 //! A replica answers a read. That takes no latch.
 
 use super::{Change, Confirmation, Load, Replica, decode, is_expired, mark, refuse};
-use crate::step_context::StepContext;
-use crate::{Effect, Ticket, storage};
+use crate::cluster::storage;
+use crate::context::StepContext;
+use crate::{Effect, Ticket};
 use bytes::Bytes;
 use quorate_api::extension::{self, Extension};
 use quorate_api::{Message, Refused, RequestId};

@@ -1,7 +1,7 @@
 //! Recounts the replica's queues for the audit.
 
 use super::{Load, Replica};
-use crate::audit::Balance;
+use crate::context::Balance;
 
 impl Replica {
     pub fn balances(&self) -> [Balance; 6] {

@@ -2,8 +2,9 @@
 //! results.
 
 use super::{Load, Replica, refuse};
-use crate::step_context::StepContext;
-use crate::{Ticket, storage};
+use crate::Ticket;
+use crate::cluster::storage;
+use crate::context::StepContext;
 use bytes::Bytes;
 use quorate_api::Refused;
 

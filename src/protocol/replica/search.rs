@@ -2,9 +2,10 @@
 //! other owners. Storage is in token order, so all of it is read.
 
 use super::{Load, Replica, latch, mark};
-use crate::keyspaces::Tolerated;
-use crate::step_context::StepContext;
-use crate::{Effect, storage};
+use crate::Effect;
+use crate::cluster::storage;
+use crate::context::StepContext;
+use crate::records::keyspaces::Tolerated;
 use bytes::Bytes;
 use quorate_api::Refused;
 use quorate_api::jobs::Job;

@@ -1,8 +1,9 @@
 //! What a replica stores while its disk is nearly full: at least all that only frees space.
 
 use super::latch::Job;
-use crate::key_protocol::KeyProtocol;
-use crate::{Space, acceptor};
+use crate::Space;
+use crate::records::acceptor;
+use crate::records::key_protocol::KeyProtocol;
 use quorate_strategies::conflict::{Change, Record};
 
 #[derive(Clone, Copy, PartialEq)]

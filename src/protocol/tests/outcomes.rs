@@ -2,7 +2,7 @@
 
 use super::scans::start;
 use super::*;
-use crate::topology::{ClusterState, EpochState, TopologyChange};
+use crate::cluster::topology::{ClusterState, EpochState, TopologyChange};
 use quorate_api::Outcome;
 use quorate_api::order::Order;
 

@@ -393,7 +393,7 @@ fn hints_whose_other_owners_are_down_do_not_hold_up_the_rest() {
 fn changes_that_a_new_epoch_refuses_give_their_room_back() {
     let mut solo = Solo::new();
     // A node follows no peer before it knows what it has voted for.
-    solo.step(Input::Loaded { ticket: crate::tickets::NEXT_EPOCH, result: Ok(None) });
+    solo.step(Input::Loaded { ticket: crate::io::tickets::NEXT_EPOCH, result: Ok(None) });
     let ticket = solo.tell_and_load(merge(1, record(10, "red")));
     solo.tell(merge(2, record(20, "green")));
     let mut state = solo.node.cluster_state();

@@ -354,7 +354,7 @@ fn a_stand_in_leaves_although_no_pass_hands_all_copies_back() {
         hands_back && reads.replace(reads.get() + 1) % 20 == 0
     });
     let leave = vec![NodeId(1), NodeId(6)];
-    let change = crate::topology::TopologyChange { leave, ..Default::default() };
+    let change = crate::cluster::topology::TopologyChange { leave, ..Default::default() };
     cluster.step(NodeId(2), Input::Change { tag: u64::MAX - 1, change });
     cluster.run(120_000 * MS);
     assert_eq!(cluster.node(2).epoch(), 3);

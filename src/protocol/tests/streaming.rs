@@ -11,7 +11,7 @@ fn streaming_keeps_its_rate_and_resumes_after_a_crash() {
     cluster.settle();
     let id = NodeId(3);
     let mut all = cluster.disks.insert(id, BTreeMap::new()).unwrap();
-    all.remove(&crate::storage::PASSED);
+    all.remove(&crate::cluster::storage::PASSED);
     // Two sources have 1 MB each. Each start waits for 2 s, and then has time for 1.2 MB.
     for (incarnation, bytes) in [(101, 1_200_000..1_350_000), (102, 650_000..850_000)] {
         cluster.boot(id, incarnation);
@@ -33,7 +33,8 @@ fn members_stay_ready_while_a_node_leaves_and_read_only_what_they_gain() {
     (0..100).for_each(|number| drop(token(cluster.call(1, large(number, 8)))));
     cluster.settle();
     let moves: usize = cluster.disks[&NodeId(4)].values().map(Bytes::len).sum();
-    let change = crate::topology::TopologyChange { leave: vec![NodeId(4)], ..Default::default() };
+    let change =
+        crate::cluster::topology::TopologyChange { leave: vec![NodeId(4)], ..Default::default() };
     cluster.step(NodeId(1), Input::Change { tag: u64::MAX, change });
     cluster.run(3_000 * MS);
     assert!((1..=3).all(|id| cluster.node(id).is_bootstrapping() && cluster.node(id).is_ready()));
@@ -47,7 +48,7 @@ fn members_stay_ready_while_a_node_leaves_and_read_only_what_they_gain() {
 
 #[test]
 fn a_quorum_of_owners_is_given_up_only_by_force() {
-    use crate::topology::TopologyChange;
+    use crate::cluster::topology::TopologyChange;
     for were_down in [true, false] {
         let mut cluster = limited(settings(5, 3), Limits::default());
         let mut tag = 1_000;
@@ -76,7 +77,8 @@ fn with_sloppy_quorums_a_leave_waits_for_a_node_that_goes_down_before_it_was_rea
     settings.replication.sloppy = true;
     let mut cluster = limited(settings, Limits::default());
     cluster.lose(|_, to, message| to == NodeId(5) && matches!(message, Message::Fetch { .. }));
-    let change = crate::topology::TopologyChange { leave: vec![NodeId(5)], ..Default::default() };
+    let change =
+        crate::cluster::topology::TopologyChange { leave: vec![NodeId(5)], ..Default::default() };
     cluster.step(NodeId(1), Input::Change { tag: 1_000, change });
     cluster.run(5_000 * MS);
     cluster.crash(NodeId(5));
@@ -90,7 +92,7 @@ fn with_sloppy_quorums_a_leave_waits_for_a_node_that_goes_down_before_it_was_rea
 
 #[test]
 fn with_sloppy_quorums_a_node_that_is_down_is_given_up_only_by_force() {
-    use crate::topology::TopologyChange;
+    use crate::cluster::topology::TopologyChange;
     // How many leave: the last one is down, and the other one is down or has lost its disk.
     let sloppy = [(true, false, 1), (false, false, 1), (true, true, 1), (true, true, 2)];
     let cases = sloppy.map(|it| (true, it)).into_iter().chain([(false, (true, false, 2))]);
@@ -170,7 +172,7 @@ fn a_change_that_was_accepted_takes_place_although_its_proposer_has_died() {
             has_proposed.get() && to == NodeId(1)
         });
         let leave = vec![NodeId(5)];
-        let change = crate::topology::TopologyChange { leave, ..Default::default() };
+        let change = crate::cluster::topology::TopologyChange { leave, ..Default::default() };
         cluster.step(NodeId(1), Input::Change { tag: 1_000, change });
         cluster.run(100 * MS);
         cluster.heal();
@@ -186,7 +188,8 @@ fn a_change_that_only_its_dead_proposer_has_accepted_never_takes_place() {
     let mut cluster = limited(settings(5, 3), Limits::default());
     cluster.lose(|_, _, message| matches!(message, Message::Accept { .. }));
     let leave = vec![NodeId(5)];
-    let change = crate::topology::TopologyChange { leave, force: true, ..Default::default() };
+    let change =
+        crate::cluster::topology::TopologyChange { leave, force: true, ..Default::default() };
     cluster.step(NodeId(1), Input::Change { tag: 1_000, change });
     cluster.run(100 * MS);
     cluster.crash(NodeId(1));

@@ -6,8 +6,8 @@
 //! take long, all owners are asked at once.
 
 use super::{CurrentAttempt, Phase, Proposal, Purpose};
-use crate::routing::Set;
-use crate::step_context::{OWN_TAG, StepContext};
+use crate::cluster::routing::Set;
+use crate::context::{OWN_TAG, StepContext};
 use quorate_api::{Message, Reply, RequestId};
 use quorate_config::ReadFanout;
 use quorate_strategies::NodeId;

@@ -1,8 +1,8 @@
 //! The phases of a proposal, each with the state that only it has.
 
-use crate::acceptor::{self, ballots};
+use crate::cluster::routing::Set;
 use crate::coordinator::gather::Completion;
-use crate::routing::Set;
+use crate::records::acceptor::{self, ballots};
 use bytes::Bytes;
 use quorate_api::{Ballot, Reply, RequestId};
 use quorate_strategies::conflict::Record;

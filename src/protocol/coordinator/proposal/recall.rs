@@ -1,10 +1,10 @@
 //! The first attempt of a write that continues a streak: see `streaks.rs`.
 
 use super::{FollowUp, Latest, Phase, Proposal, Round};
-use crate::acceptor::{ballots, is_copy};
+use crate::cluster::routing::Set;
+use crate::context::StepContext;
 use crate::coordinator::streaks;
-use crate::routing::Set;
-use crate::step_context::StepContext;
+use crate::records::acceptor::{ballots, is_copy};
 use quorate_api::{Message, RequestId};
 use quorate_strategies::conflict::Record;
 

@@ -5,7 +5,7 @@
 //! asks for them again, as a delete would. An Accept that frees nothing is still refused.
 
 use super::{FollowUp, Phase, Proposal};
-use crate::acceptor;
+use crate::records::acceptor;
 use quorate_api::Refused;
 
 /// What a program knows of its key, once a disk has refused its promise.

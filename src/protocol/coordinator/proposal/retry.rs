@@ -2,9 +2,9 @@
 
 use super::{CurrentAttempt, FollowUp, Phase, Proposal, QUICK_READS, usual_ms};
 use crate::Branch;
+use crate::context::{OWN_TAG, StepContext};
+use crate::coordinator::wheel::TICK_US;
 use crate::coordinator::{describe, streaks};
-use crate::step_context::{OWN_TAG, StepContext};
-use crate::wheel::TICK_US;
 use quorate_api::{Ballot, Failure, Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{LOGICAL_BITS, Record};

@@ -1,10 +1,10 @@
 //! What a read reports to the job that began it.
 
 use super::Read;
+use crate::context::StepContext;
+use crate::context::purpose::Purpose;
 use crate::coordinator::gather::{Completion, Gathered};
 use crate::coordinator::handoff::Delivery;
-use crate::coordinator::purpose::Purpose;
-use crate::step_context::StepContext;
 use quorate_api::Failure;
 
 impl Read {

@@ -1,11 +1,12 @@
 //! When a read has enough answers, and when it cannot get them any more.
 
 use super::{FollowUp, Read, State};
+use crate::cluster::quorum::Quorum;
+use crate::cluster::routing::Set;
+use crate::context::StepContext;
+use crate::context::purpose::Purpose;
 use crate::coordinator::describe;
-use crate::coordinator::purpose::{Purpose, handoff};
-use crate::quorum::Quorum;
-use crate::routing::Set;
-use crate::step_context::StepContext;
+use crate::coordinator::participants::{self, handoff};
 use quorate_api::{Failure, Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 
@@ -116,8 +117,9 @@ impl Read {
     /// The owners that should have a copy by now, and have not taken it. None: that is not known.
     pub fn without_copy(&self, ctx: &StepContext) -> Option<Set> {
         let is_known = self.state == State::Finished && self.epoch == ctx.routing.epoch();
-        let quorum =
-            self.purpose.quorum(ctx, &self.client, &self.owners).ok().filter(|_| is_known)?;
+        let quorum = participants::quorum(self.purpose, ctx, &self.client, &self.owners)
+            .ok()
+            .filter(|_| is_known)?;
         let lacking = ctx.membership.alive(&self.owners).minus(self.up_to_date);
         Some(if quorum.is_met(self.up_to_date) { Set::default() } else { lacking })
     }
@@ -193,8 +195,8 @@ impl Read {
 
     /// Drops all answers, and uses the owners of the current epoch.
     pub(super) fn start_over(&mut self, ctx: &StepContext) {
-        self.owners = self.purpose.participants(ctx, &self.client);
-        let quorum = self.purpose.quorum(ctx, &self.client, &self.owners);
+        self.owners = participants::of(self.purpose, ctx, &self.client);
+        let quorum = participants::quorum(self.purpose, ctx, &self.client, &self.owners);
         self.quorum = quorum.unwrap_or(Quorum::all(&self.owners));
         (self.asked, self.answered, self.refused, self.retry_at_us) = Default::default();
         (self.unreadable, self.up_to_date, self.repairing, self.moments) = Default::default();

@@ -10,10 +10,10 @@
 //! * A read whose answers are that far apart takes up to twice as long.
 
 use super::{Read, State};
-use crate::coordinator::purpose::Purpose;
-use crate::peer_clocks::Sender;
-use crate::routing::Set;
-use crate::step_context::StepContext;
+use crate::cluster::routing::Set;
+use crate::context::StepContext;
+use crate::context::purpose::Purpose;
+use crate::time::peer_clocks::Sender;
 use quorate_api::RequestId;
 use quorate_strategies::NodeId;
 

@@ -14,10 +14,10 @@
 //! only one, and the error may pass.
 
 use super::Read;
+use crate::cluster::overlap::Overlap;
+use crate::context::StepContext;
+use crate::context::purpose::Purpose;
 use crate::coordinator::FollowUp;
-use crate::coordinator::purpose::Purpose;
-use crate::overlap::Overlap;
-use crate::step_context::StepContext;
 use quorate_strategies::NodeId;
 
 /// The token of a damaged copy, and when the rebuild has first heard it.

@@ -14,9 +14,9 @@
 
 use super::{Register, atomic, number};
 use crate::Branch;
-use crate::acceptor::{self, VERSION_BYTES};
+use crate::context::StepContext;
 use crate::coordinator::request::no_set;
-use crate::step_context::StepContext;
+use crate::records::acceptor::{self, VERSION_BYTES};
 use bytes::Bytes;
 use quorate_api::atomic::program::Program;
 use quorate_api::atomic::{Atomic, Expiry, Update};

@@ -1,7 +1,7 @@
 //! The part of the storage keys that a scan reads.
 
-use crate::routing::Routing;
-use crate::{cursor, storage};
+use crate::cluster::routing::Routing;
+use crate::cluster::{cursor, storage};
 use bytes::Bytes;
 use quorate_api::Failure;
 use quorate_api::scan::Scan;

@@ -11,8 +11,8 @@
 use super::probe::Probe;
 use super::round::{Listing, Round, State};
 use super::{FollowUp, Phase, Scan};
-use crate::step_context::StepContext;
-use crate::storage::{self, last_token};
+use crate::cluster::storage::{self, last_token};
+use crate::context::StepContext;
 use bytes::Bytes;
 use quorate_api::Failure;
 use quorate_api::scan::{Gap, GapKind};

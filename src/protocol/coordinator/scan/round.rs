@@ -3,12 +3,13 @@
 //! Each node gets one request for all ranges, however many it owns. The listings are complete up
 //! to the earliest position at which one was cut, and are compared up to there.
 
+use crate::cluster::quorum::Quorum;
+use crate::cluster::routing::{Owners, Set};
+use crate::cluster::storage;
+use crate::context::StepContext;
 use crate::coordinator::describe;
-use crate::key_protocol::KeyProtocol;
-use crate::quorum::Quorum;
-use crate::routing::{Owners, Set};
-use crate::step_context::StepContext;
-use crate::{acceptor, storage};
+use crate::records::acceptor;
+use crate::records::key_protocol::KeyProtocol;
 use bytes::Bytes;
 use quorate_api::scan::{Detail, Gap, GapKind, ListRequest, Scan};
 use quorate_api::{Failure, Level, Message, Refused};
@@ -378,7 +379,7 @@ impl Round {
         let is_conclusive = |record: &Record| match is_register && self.copies_records {
             // Whoever restores it can let it expire. Here that would need a write.
             true => !acceptor::is_copy(record),
-            false => protocol.is_conclusive(ctx, record),
+            false => ctx.is_conclusive(protocol, record),
         };
         match gap {
             Some(kind) if is_register || kind != GapKind::UnconfirmedLinearizable => {

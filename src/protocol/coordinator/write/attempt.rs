@@ -1,8 +1,8 @@
 //! One attempt of a write. Answers to earlier attempts do not count.
 
 use super::{ClientRequest, State, Write};
-use crate::routing::{Owners, Set};
-use crate::step_context::StepContext;
+use crate::cluster::routing::{Owners, Set};
+use crate::context::StepContext;
 use bytes::Bytes;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Attempt, Issued};

@@ -2,8 +2,8 @@
 
 use super::{FollowUp, TICK_US, Write, quorum};
 use crate::Branch;
-use crate::quorum::Quorum;
-use crate::step_context::StepContext;
+use crate::cluster::quorum::Quorum;
+use crate::context::StepContext;
 
 impl Write {
     pub(super) fn follow_topology(&mut self, ctx: &StepContext) {

@@ -4,8 +4,8 @@
 //! get a hint, like every owner that has not acknowledged it.
 
 use super::Write;
-use crate::routing::Set;
-use crate::step_context::StepContext;
+use crate::cluster::routing::Set;
+use crate::context::StepContext;
 use quorate_api::{Message, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
