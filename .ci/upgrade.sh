@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Rolls a cluster from the last release to this build, under load.
-# Usage: [QUORATE=program] .ci/upgrade.sh [build]. With `build`, it only builds that release, once,
-# under target/. Needs the git history, and Linux with iproute2.
+# Usage: [QUORATE=program] .ci/upgrade.sh [build | commit]. With `build`, it only builds that
+# release, once, under target/. `commit` names it. Needs the git history, and Linux with iproute2.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . .ci/install.sh
@@ -34,7 +34,8 @@ with_cargo() {
 
 case "$*" in
   '' | build) once last-release with_cargo $RELEASE ;;
-  *) echo "upgrade: unexpected \`$*\`; the only argument is \`build\`" >&2 && exit 2 ;;
+  commit) echo $RELEASE && exit 0 ;;
+  *) echo "upgrade: unexpected \`$*\`; allowed: \`build\` or \`commit\`" >&2 && exit 2 ;;
 esac
 [ "$*" != build ] || exit 0
 # The nodes listen as on separate machines, and have no users. The namespace keeps others out.
