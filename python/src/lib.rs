@@ -55,7 +55,7 @@ fn main(
 ) -> u8 {
     let install = entries::install;
     set_interpreter(Interpreter { command, library, version, arguments, install });
-    let code = py.detach(|| std::panic::catch_unwind(|| quorate::internal::main(None)).ok());
+    let code = py.detach(|| std::panic::catch_unwind(|| quorate::cli::main(None)).ok());
     (0..=u8::MAX).find(|it| Some(ExitCode::from(*it)) == code).unwrap_or(PANICKED)
 }
 

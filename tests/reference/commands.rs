@@ -2,7 +2,7 @@
 
 use super::{publish, table};
 use clap::{Arg, Command};
-use quorate::internal::help::{CONNECTION, GROUPS, definition, examples, ycsb_arguments};
+use quorate::cli::{CONNECTION, GROUPS, definition, examples, ycsb_arguments};
 
 /// Help as Markdown: outside of backticks, `<`, `*` and `[` stand for themselves.
 fn escaped(help: impl ToString) -> String {

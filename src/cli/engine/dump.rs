@@ -2,7 +2,7 @@
 
 use super::Place;
 use super::escape::{bytes, shown};
-use crate::cli::{FAILED, print_bytes, say};
+use crate::cli::output::{FAILED, print_bytes, restrict_output, say};
 use bytes::Bytes;
 use quorate_engine::EngineError;
 use quorate_engine::bulk::Sorter;
@@ -65,7 +65,7 @@ fn key(text: &str) -> Result<Key, String> {
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let inspection = args.place.inspect()?;
-    crate::cli::restrict_output();
+    restrict_output();
     let failed = match lines(&inspection, args) {
         Ok(lines) => write(lines, args)?,
         Err(

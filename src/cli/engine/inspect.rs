@@ -2,8 +2,8 @@
 
 use super::Place;
 use super::escape::shown;
-use crate::cli::text::TextTable;
-use crate::cli::{FAILED, print_result};
+use crate::cli::output::text::TextTable;
+use crate::cli::output::{FAILED, print_result};
 use quorate_engine::inspect::{FileFacts, Inspection, LogFacts, Survey, TableFacts};
 use quorate_engine::{EngineError, table};
 use serde_json::{Value, json};

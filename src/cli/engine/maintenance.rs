@@ -2,7 +2,7 @@
 
 use super::inspect::damage_lines;
 use super::{Place, above, engine_folder, open, surveyed};
-use crate::cli::{FAILED, print_result, say};
+use crate::cli::output::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};

@@ -1,6 +1,7 @@
 //! `quorate engine migrate`: upgrades a data folder without starting its node.
 
-use crate::cli::{print_result, serve};
+use crate::cli::output::print_result;
+use crate::cli::store::serve;
 use quorate_config::Sources;
 use serde_json::json;
 use std::path::PathBuf;

@@ -25,6 +25,7 @@ mod maintenance;
 mod migrate;
 mod salvage;
 
+use quorate_admin::export::{above, engine_folder};
 use quorate_engine::EngineError;
 use quorate_engine::inspect::{Content, Inspection, Survey};
 use quorate_server::internal::{lost_writes, needs_backup};
@@ -92,20 +93,6 @@ impl Place {
 fn open(engine: &Path) -> anyhow::Result<Inspection> {
     is_first_format(if engine.ends_with(ENGINE) { above(engine) } else { engine })?;
     Ok(Inspection::open(engine)?)
-}
-
-/// A node keeps its engine in a folder of its data folder.
-pub(super) fn engine_folder(dir: &Path) -> PathBuf {
-    let inner = dir.join("engine");
-    let is_node = inner.is_dir() && !dir.join("CURRENT").exists();
-    // `.` does not say whose engine it is.
-    let named = dir.canonicalize().ok().filter(|_| dir.file_name().is_none());
-    if is_node { inner } else { named.unwrap_or_else(|| dir.to_path_buf()) }
-}
-
-/// The data folder of an engine. `..` would be another one, if the engine's folder is a link.
-pub(super) fn above(engine: &Path) -> &Path {
-    engine.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 /// The data folder above an engine, unless it has none or one of format 1.

@@ -1,36 +1,31 @@
-//! What the help has besides the options: the groups of commands, and the examples.
+//! What the help has besides the options: the groups of commands, the examples, and tips after a
+//! slip. Also the commands that print it in other forms. All get the definition of the commands as
+//! an argument.
 //!
 //! `docs/reference/commands.md` is generated from the same tables.
 
+pub mod completions;
 mod examples;
 mod groups;
-pub(crate) mod slips;
+pub mod man;
+pub mod slips;
 #[cfg(test)]
 mod tests;
 
-pub use examples::{Example, examples};
-pub use groups::{GROUPS, Group};
+pub use examples::examples;
+pub use groups::GROUPS;
 
-use super::Cli;
+use crate::cli::experiments::ycsb;
 use clap::builder::StyledStr;
-use clap::{Args, Command, CommandFactory};
-
-/// The heading of the options that say how to reach a cluster.
-pub const CONNECTION: &str = "Connection options";
-
-/// The commands and their options, without groups and examples.
-pub fn definition() -> Command {
-    Cli::augment_args(Command::new("quorate"))
-}
+use clap::{Command, CommandFactory};
 
 /// The arguments of `quorate ycsb`, which it parses in a second step.
 pub fn ycsb_arguments() -> Command {
-    super::ycsb::Options::command()
+    ycsb::Options::command()
 }
 
-/// The definition with the whole help.
-pub(super) fn command() -> Command {
-    let all = definition();
+/// Gives the definition of all commands the whole help.
+pub fn complete(all: Command) -> Command {
     let heading = *all.get_styles().get_header();
     let template = format!(
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{}{heading}Options:{heading:#}\n\

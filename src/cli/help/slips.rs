@@ -1,6 +1,6 @@
 //! Names the command or option that a user has probably meant, where its spelling is no clue.
 
-use crate::cli::shipped::EXPERIMENTS;
+use crate::cli::experiments::shipped::EXPERIMENTS;
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, Error, ErrorKind};
 use std::borrow::Cow;
@@ -70,15 +70,15 @@ const FILES: [(&[&str], &str, &str); 3] = [
 ];
 
 /// Adds tips to the refusal of an unknown command or argument. `line` begins with the program.
-pub(crate) fn advise(mut error: Error, line: &[OsString]) -> Error {
+pub fn advise(mut error: Error, line: &[OsString], all: &Command) -> Error {
     let refused = match error.kind() {
         ErrorKind::InvalidSubcommand => ContextKind::InvalidSubcommand,
         ErrorKind::UnknownArgument => ContextKind::InvalidArg,
         _ => return error,
     };
     let Some(ContextValue::String(word)) = error.get(refused).cloned() else { return error };
-    let all = super::definition();
-    let (path, command) = resolve(&all, line.iter().skip(1).map_while(|it| it.to_str()));
+
+    let (path, command) = resolve(all, line.iter().skip(1).map_while(|it| it.to_str()));
     let (tips, is_sure) = match refused {
         ContextKind::InvalidSubcommand => for_command(&path, command, &word),
         _ => (Vec::from_iter(for_argument(&path, command, &word)), true),

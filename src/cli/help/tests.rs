@@ -3,7 +3,10 @@
 
 use super::slips::{ANY, SLIPS, advise, resolve};
 use super::*;
-use crate::cli::{self, ycsb};
+use crate::cli::arguments::CONNECTION;
+use crate::cli::commands::{Cli, Command as Subcommand, definition, has_python_option};
+use crate::cli::experiments::ycsb;
+use crate::cli::program::python;
 use clap::Parser;
 use clap::error::ErrorKind;
 use std::ffi::OsString;
@@ -17,7 +20,7 @@ fn line(arguments: &str) -> Vec<OsString> {
 /// The exit code and the text with which the parser ends.
 fn said(arguments: &str) -> (i32, String) {
     let line = line(arguments);
-    let error = advise(Cli::try_parse_from(&line).unwrap_err(), &line);
+    let error = advise(Cli::try_parse_from(&line).unwrap_err(), &line, &definition());
     (error.exit_code(), error.to_string())
 }
 
@@ -65,9 +68,9 @@ fn the_help_of_every_command_has_an_example_and_keeps_its_notes() {
 fn every_example_parses_and_is_shown() {
     let all = definition();
     for (_, arguments) in examples::ALL {
-        let (_, line) = cli::python::split(line(arguments));
+        let (_, line) = python::split(line(arguments), has_python_option);
         let parsed = Cli::try_parse_from(line).unwrap_or_else(|it| panic!("{arguments}: {it}"));
-        if let cli::Command::Ycsb(ycsb) = parsed.command {
+        if let Subcommand::Ycsb(ycsb) = parsed.command {
             ycsb::Options::try_parse_from(ycsb.spelled_for_clap()).unwrap();
         }
         let path = resolve(&all, arguments.split(' ')).0;

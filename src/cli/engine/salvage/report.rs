@@ -2,7 +2,7 @@
 //! interrupted one is finished and reported by the next.
 
 use crate::cli::engine::escape::shown;
-use crate::cli::print_result;
+use crate::cli::output::print_result;
 use bytes::Bytes;
 use quorate_engine::UNFINISHED_SALVAGE;
 use quorate_engine::inspect::note_salvage;
