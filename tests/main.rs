@@ -42,6 +42,7 @@ mod installed;
 mod keyspaces;
 mod large_records;
 mod layers;
+mod library_names;
 mod linearizable;
 mod maintenance;
 mod manual;
