@@ -22,7 +22,8 @@ fn init_writes_every_shipped_experiment_and_keeps_edits() {
         let path = entry.unwrap().path();
         if path.extension().is_some_and(|it| it == "yaml") {
             let written = fs::read(lab.join(path.file_name().unwrap())).ok();
-            assert!(written == fs::read(&path).ok(), "add {path:?} to src/cli/experiments/shipped.rs");
+            let list = "src/cli/experiments/shipped.rs";
+            assert!(written == fs::read(&path).ok(), "add {path:?} to {list}");
         }
     }
     fs::write(lab.join("quorum.yaml"), "edited").unwrap();
