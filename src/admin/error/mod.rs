@@ -15,7 +15,7 @@ use quorate_api::token::BadToken;
 use quorate_client::ClientError;
 use quorate_config::ConfigError;
 use quorate_engine::EngineError;
-use quorate_server::{IdentityError, ServeError};
+use quorate_server::IdentityError;
 use quorate_strategies::conflict::Malformed;
 use std::io;
 use tokio::task::JoinError;
@@ -61,8 +61,6 @@ pub enum Error {
     Engine(#[from] EngineError),
     #[error(transparent)]
     Identity(Box<IdentityError>),
-    #[error(transparent)]
-    DataFolder(Box<ServeError>),
     #[error(transparent)]
     NodeFile(Box<ConfigError>),
     #[error(transparent)]

@@ -46,7 +46,7 @@ pub fn run(
     let data = engine.ends_with(ENGINE).then(|| above(&engine));
     let is_old = is_first_format(data.unwrap_or(&engine));
     // Reading it reports any damage.
-    if is_old.map_err(|it| Error::DataFolder(Box::new(it)))?
+    if is_old.map_err(|it| Error::Identity(Box::new(it)))?
         || holds_first_format(&engine).unwrap_or(false)
     {
         return Err(ExportError::FirstFormat(folder.to_path_buf()).into());
