@@ -32,7 +32,7 @@ pub enum InsertOrder {
 /// `Math.abs`.
 ///
 /// `Math.abs` has one negative result, for the smallest integer. It is kept, as YCSB would have it.
-pub fn fnv(number: u64) -> i64 {
+pub(crate) fn fnv(number: u64) -> i64 {
     let hash = number
         .to_le_bytes()
         .iter()

@@ -44,7 +44,7 @@ impl Lengths {
         self.sum(self.fields, random)
     }
 
-    pub fn of_update<R: Rng>(&self, random: &mut R) -> usize {
+    pub(crate) fn of_update<R: Rng>(&self, random: &mut R) -> usize {
         self.sum(self.updated_fields, random)
     }
 

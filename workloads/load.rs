@@ -314,19 +314,6 @@ impl Workload {
             }
         }
     }
-
-    /// This workload with some fields set; `base` of the overrides, if given, replaces this
-    /// workload.
-    pub fn overridden(&self, overrides: &Overrides) -> Result<Workload, WorkloadError> {
-        let base = if overrides.base.is_some() { overrides.start()? } else { self.clone() };
-        let workload = overrides.apply(base)?;
-        workload.validate().map_err(|invalid| WorkloadError::Invalid {
-            origin: format!("workload {}", workload.name),
-            line: None,
-            invalid,
-        })?;
-        Ok(workload)
-    }
 }
 
 /// Whether it cannot be a name.
@@ -476,12 +463,6 @@ mod tests {
         let expected =
             Workload { field_count: 1, record_count: 50_000, ..Workload::named("a").unwrap() };
         assert_eq!(workload, expected);
-        let overrides = Overrides { record_count: Some(9), ..Overrides::default() };
-        let changed = workload.overridden(&overrides).unwrap();
-        assert_eq!((changed.record_count, changed.field_count), (9, 1));
-        let overrides = Overrides { record_count: Some(0), ..Overrides::default() };
-        let error = workload.overridden(&overrides).unwrap_err().to_string();
-        assert!(error.starts_with("workload ycsb_a: `record_count` is 0"), "{error}");
     }
 
     #[test]

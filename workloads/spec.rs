@@ -348,7 +348,7 @@ impl Workload {
     }
 
     /// Inserts that a run of `operation_count` operations is expected to make.
-    pub fn expected_inserts(&self) -> u64 {
+    pub(crate) fn expected_inserts(&self) -> u64 {
         (self.operation_count as f64 * self.share(|it| it.insert)) as u64
     }
 

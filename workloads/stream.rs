@@ -90,7 +90,7 @@ impl OperationStream {
     }
 
     /// Creates a stream that shares its counter of inserts with the other streams of the run.
-    pub fn with_inserts(
+    pub(crate) fn with_inserts(
         workload: &Workload,
         inserts: Arc<Inserts>,
         seed: u64,

@@ -82,7 +82,7 @@ impl Contents {
     }
 
     /// The last content with the same value. Those between are equal, too.
-    pub fn last_equal(&self, content: u32) -> u32 {
+    pub(crate) fn last_equal(&self, content: u32) -> u32 {
         self.last_equal[content as usize]
     }
 
@@ -98,7 +98,7 @@ impl Contents {
     }
 
     /// The writes of all contents, one content after the other.
-    pub fn all_writers(&self) -> &[u32] {
+    pub(crate) fn all_writers(&self) -> &[u32] {
         &self.writers
     }
 

@@ -140,7 +140,7 @@ impl Suffix {
 
 impl Version {
     /// The version of a key that was never written.
-    pub const INITIAL: Version = Version(NonZeroU64::MIN);
+    pub(crate) const INITIAL: Version = Version(NonZeroU64::MIN);
 
     /// The version of a token. An empty one means that the key was never written.
     pub fn of(token: &[u8]) -> Version {
@@ -150,7 +150,7 @@ impl Version {
 
 impl Operation {
     /// Whether this one had ended before the other one began.
-    pub fn precedes(&self, other: &Operation) -> bool {
+    pub(crate) fn precedes(&self, other: &Operation) -> bool {
         self.ended_us < other.invoked_us
     }
 

@@ -27,7 +27,7 @@ const POWER: f64 = 0.84;
 const FAR: f64 = 500.0;
 
 /// An interval that reaches further than this factor from its estimate tells only a direction.
-pub const WIDEST: f64 = 100.0;
+pub(crate) const WIDEST: f64 = 100.0;
 
 /// The difference between two choices, on a logarithmic scale.
 #[derive(Clone, Debug)]

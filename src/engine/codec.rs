@@ -2,10 +2,10 @@
 //! Decoding never panics, even if the bytes are damaged.
 
 /// The version of the file formats. Files with another version cannot be read.
-pub const FORMAT_VERSION: u32 = 3;
+pub(crate) const FORMAT_VERSION: u32 = 3;
 
 /// Appends a number as a varint: groups of seven bits, the lowest first.
-pub fn put_varint(out: &mut Vec<u8>, mut number: u64) {
+pub(crate) fn put_varint(out: &mut Vec<u8>, mut number: u64) {
     while number >= 128 {
         out.push(number as u8 | 128);
         number >>= 7;
@@ -15,7 +15,7 @@ pub fn put_varint(out: &mut Vec<u8>, mut number: u64) {
 
 /// Reads the varint at `at`, and moves `at` after it. Returns None if the bytes end before.
 #[inline]
-pub fn varint(bytes: &[u8], at: &mut usize) -> Option<u64> {
+pub(crate) fn varint(bytes: &[u8], at: &mut usize) -> Option<u64> {
     let first = *bytes.get(*at)?;
     *at += 1;
     if first < 128 { Some(u64::from(first)) } else { long_varint(bytes, at, first) }
@@ -64,7 +64,7 @@ impl<'a> Fields<'a> {
         self.slice(8).and_then(|bytes| bytes.try_into().ok()).map(u64::from_le_bytes)
     }
 
-    pub fn varint(&mut self) -> Option<u64> {
+    pub(crate) fn varint(&mut self) -> Option<u64> {
         varint(self.bytes, &mut self.at)
     }
 
@@ -76,7 +76,7 @@ impl<'a> Fields<'a> {
 }
 
 /// Appends a byte string, with its length as a varint before it.
-pub fn put_string(out: &mut Vec<u8>, bytes: &[u8]) {
+pub(crate) fn put_string(out: &mut Vec<u8>, bytes: &[u8]) {
     put_varint(out, bytes.len() as u64);
     out.extend_from_slice(bytes);
 }

@@ -24,7 +24,7 @@ impl Kind {
         }
     }
 
-    pub fn from_code(code: u8) -> Option<Kind> {
+    pub(crate) fn from_code(code: u8) -> Option<Kind> {
         [Kind::Tombstone, Kind::Value, Kind::Pointer].into_iter().find(|kind| kind.code() == code)
     }
 }

@@ -29,7 +29,7 @@ impl Failure {
     }
 
     /// Makes the engine read-only after an error. Logs only the first error.
-    pub fn set_after(&self, error: &str, dir: &Path) {
+    pub(crate) fn set_after(&self, error: &str, dir: &Path) {
         if self.set(error) {
             let dir = dir.display();
             tracing::error!(%error, %dir, "the engine is read-only from now on");

@@ -6,7 +6,7 @@ pub const HEAD_BYTES: usize = 8;
 
 /// The length of the common prefix.
 #[inline]
-pub fn common_prefix(a: &[u8], b: &[u8]) -> usize {
+pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
     let mut at = 0;
     while let (Some(x), Some(y)) = (a[at..].first_chunk::<8>(), b[at..].first_chunk::<8>()) {
         let difference = u64::from_le_bytes(*x) ^ u64::from_le_bytes(*y);

@@ -291,7 +291,7 @@ pub fn check<E: Lawful>(mut engine: E, open: Option<&dyn Fn() -> E>, steps: &[St
 
 /// Commits batches of ten keys while others scan. A scan sees a batch whole, and none that is older
 /// than what it saw before.
-pub fn check_batches(engine: &dyn Engine, rounds: u32) {
+pub(crate) fn check_batches(engine: &dyn Engine, rounds: u32) {
     let batch = |round: u32| {
         let put = |key| Write::Put { key, value: Bytes::copy_from_slice(&round.to_le_bytes()) };
         (0..10).map(key).map(put).collect::<Vec<_>>()

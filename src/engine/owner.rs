@@ -7,7 +7,7 @@ use std::path::Path;
 
 /// Fails if another engine has created the folder. Otherwise the new engine would start without
 /// data.
-pub fn refuse_others(config: &EngineConfig, dir: &Path) -> Result<(), EngineError> {
+pub(crate) fn refuse_others(config: &EngineConfig, dir: &Path) -> Result<(), EngineError> {
     if config == &EngineConfig::Memory {
         return Ok(());
     }

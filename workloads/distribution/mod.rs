@@ -40,7 +40,8 @@ mod zipfian;
 pub use flat::{Hotspot, Sequential};
 pub use latest::{Exponential, Latest};
 pub use ranges::HotRanges;
-pub use zipfian::{ExactZipf, GrayZipf, ScrambledZipf, YCSB_THETA, YCSB_ZETA, zeta};
+pub(crate) use zipfian::YCSB_THETA;
+pub use zipfian::{ExactZipf, GrayZipf, ScrambledZipf, zeta};
 
 use rand::{Rng, RngExt};
 

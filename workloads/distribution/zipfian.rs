@@ -8,12 +8,12 @@ use rand_distr::Distribution as _;
 use rand_distr::Zipf;
 
 /// The skew of YCSB's `zipfian`, fixed in its source (`ZipfianGenerator.ZIPFIAN_CONSTANT`).
-pub const YCSB_THETA: f64 = 0.99;
+pub(crate) const YCSB_THETA: f64 = 0.99;
 /// YCSB draws a rank among 10^10 items and the one that an inclusive bound adds, however few keys
 /// exist.
 const YCSB_ITEMS: u64 = 10_000_000_001;
 /// `ScrambledZipfianGenerator.ZETAN`: the sum of 1/i^0.99 for i = 1 .. 10^10, written out in YCSB.
-pub const YCSB_ZETA: f64 = 26.469_028_201_783_02;
+pub(crate) const YCSB_ZETA: f64 = 26.469_028_201_783_02;
 
 /// Terms that [`zeta`] adds one by one before it integrates the rest.
 const SUMMED_TERMS: u64 = 256;

@@ -123,7 +123,7 @@ impl Line<'_> {
 }
 
 impl Layout {
-    pub fn detect(trace: &Trace, head: &[u8]) -> Result<Layout, WorkloadError> {
+    pub(crate) fn detect(trace: &Trace, head: &[u8]) -> Result<Layout, WorkloadError> {
         let known = NAMES.map(|names| names[0]);
         if let Some(name) = trace.columns.keys().find(|name| !known.contains(&name.as_str())) {
             return Err(trace.error(None, quorate_schema::unknown("column", name, &known)));

@@ -14,7 +14,7 @@ const DEFAULT_SCAN_LENGTH: u32 = 100;
 /// The limit of a row, which a quote that is not closed soon reaches.
 const ROW_BYTES: u64 = 1 << 20;
 const BUFFER_BYTES: u64 = 64 << 10;
-pub const SPACE: u8 = b' ';
+pub(crate) const SPACE: u8 = b' ';
 
 /// One row, apart from its key.
 #[derive(Clone, Copy, Debug)]
@@ -60,7 +60,7 @@ pub fn reader<R: Read>(separator: u8, input: R) -> csv::Reader<R> {
 }
 
 /// Aligned columns have several spaces between them, which count as one separator.
-pub fn drop_padding(separator: u8, record: &mut ByteRecord, spare: &mut ByteRecord) {
+pub(crate) fn drop_padding(separator: u8, record: &mut ByteRecord, spare: &mut ByteRecord) {
     if separator == SPACE {
         spare.clear();
         spare.extend(record.iter().filter(|it| !it.trim_ascii().is_empty()));

@@ -64,7 +64,7 @@ impl TimeUnit {
 }
 
 /// Seconds since 1970 of `20250131093055`, which would be no Unix time in any unit.
-pub fn of_digits(text: &str) -> Option<f64> {
+pub(crate) fn of_digits(text: &str) -> Option<f64> {
     static FORMAT: LazyLock<OwnedFormatItem> = LazyLock::new(|| {
         format("[year][month][day][hour][minute][second][optional [[first [.][,]][subsecond]]]")
     });

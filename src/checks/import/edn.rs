@@ -122,7 +122,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Like [`Reader::peek`], but also skips forms that `#_` discards.
-    pub fn peek_form(&mut self, depth: usize) -> Result<Option<char>, Error> {
+    pub(crate) fn peek_form(&mut self, depth: usize) -> Result<Option<char>, Error> {
         while depth <= DEPTH_MAX && self.peek() == Some('#') && self.rest().starts_with("#_") {
             self.skip(2);
             self.form_at(depth + 1)?;
@@ -207,7 +207,7 @@ impl<'a> Form<'a> {
         Error::unexpected(self.line, self.text, allowed)
     }
 
-    pub fn is_nil(&self) -> bool {
+    pub(crate) fn is_nil(&self) -> bool {
         self.text == "nil"
     }
 

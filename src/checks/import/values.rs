@@ -43,7 +43,7 @@ impl Values {
     }
 
     /// For the command line, where a shell may have removed the quotes of a string.
-    pub fn of_argument(&mut self, form: &Form) -> Value {
+    pub(crate) fn of_argument(&mut self, form: &Form) -> Value {
         let known = [self.fingerprint(form), Value::of(content(form).as_bytes())].into_iter();
         let mut known = known.filter(|it| !form.is_nil() && self.name(*it).is_some());
         known.next().unwrap_or_else(|| self.of(form))
@@ -66,7 +66,7 @@ pub fn content<'a>(form: &Form<'a>) -> Cow<'a, str> {
 }
 
 /// The same text for equal values, whatever their spacing, or the order in maps and sets.
-pub fn canonical<'a>(form: &Form<'a>) -> Cow<'a, str> {
+pub(crate) fn canonical<'a>(form: &Form<'a>) -> Cow<'a, str> {
     let all = |parts: &[Form<'a>]| parts.iter().map(canonical).collect::<Vec<_>>();
     let sorted = |parts: &[Form<'a>], width: usize| {
         let mut entries: Vec<String> = all(parts).chunks(width).map(|it| it.join(" ")).collect();

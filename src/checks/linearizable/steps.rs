@@ -43,7 +43,7 @@ impl Step {
     }
 
     /// The one state that it needs.
-    pub fn needs_just(self) -> Option<u64> {
+    pub(crate) fn needs_just(self) -> Option<u64> {
         self.needs().filter(|(first, last)| first == last).map(|(state, _)| state)
     }
 
@@ -98,7 +98,7 @@ impl Steps {
     }
 
     /// The steps of a register.
-    pub fn of_contents(operations: &[Operation], contents: &Contents) -> Steps {
+    pub(crate) fn of_contents(operations: &[Operation], contents: &Contents) -> Steps {
         let mut steps =
             Steps::new(operations, |place| match (contents.found[place], contents.left[place]) {
                 (found, NONE) => Step::Read(found.into()),

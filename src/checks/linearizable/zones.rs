@@ -73,7 +73,7 @@ impl Zone {
 }
 
 /// Whether every content that was read has one write, as this judge needs it.
-pub fn suffice(operations: &[Operation], contents: &Contents) -> bool {
+pub(crate) fn suffice(operations: &[Operation], contents: &Contents) -> bool {
     let is_clear = |content: &u32| *content == NONE || contents.writers(*content).len() <= 1;
     let is_simple = |place: usize| contents.found[place] == NONE || contents.left[place] == NONE;
     (0..operations.len()).all(is_simple) && contents.found.iter().all(is_clear)

@@ -19,7 +19,7 @@ pub fn is_linearizable(operations: &[Operation]) -> bool {
 }
 
 /// The same for a part of a history. `continues`: whatever the key held before.
-pub fn is_part_linearizable(part: &[Operation], continues: bool, all: &[Operation]) -> bool {
+pub(crate) fn is_part_linearizable(part: &[Operation], continues: bool, all: &[Operation]) -> bool {
     let initial = State { value: Value::NOTHING, version: Some(Version::INITIAL) };
     let counts = |it: &&Operation| it.outcome == Outcome::Done || it.writes();
     let mut left: Vec<Operation> = part.iter().filter(counts).copied().collect();

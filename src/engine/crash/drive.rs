@@ -111,7 +111,7 @@ struct Runner<'a> {
 
 /// Makes all runs of a scenario. Then opens the store once more to check the result of the last
 /// run.
-pub fn run_scenario(subject: &dyn Subject, scenario: &Scenario) -> Result<Totals, Failure> {
+pub(crate) fn run_scenario(subject: &dyn Subject, scenario: &Scenario) -> Result<Totals, Failure> {
     let mut runner = Runner {
         subject,
         disk: Simulated::new(scenario.seed),

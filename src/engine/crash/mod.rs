@@ -36,7 +36,8 @@ mod shrink;
 mod toy;
 
 pub use damage::{LogKind, damage};
-pub use drive::{Failure, Store, Subject, run_scenario};
+pub(crate) use drive::run_scenario;
+pub use drive::{Failure, Store, Subject};
 pub use scenario::Scenario;
 
 use super::Write;
@@ -73,7 +74,7 @@ pub fn attempt(subject: &dyn Subject, scenario: &Scenario) -> Result<Totals, Fai
 
 /// Runs the scenarios of many seeds; `subject` may choose by seed. Panics at the first failure with
 /// all that is needed to see it again.
-pub fn run_seeds(
+pub(crate) fn run_seeds(
     test: &str,
     seeds: std::ops::Range<u64>,
     scenario: impl Fn(u64) -> Scenario,
@@ -105,7 +106,7 @@ pub fn run_seeds(
 /// Kills a process at each change of the disk while it opens a new store. The next process opens
 /// the store, commits, and then the power fails. This finds stores that rely on data in the page
 /// cache. Returns the number of changes.
-pub fn kill_while_opening(subject: &dyn Subject) -> u64 {
+pub(crate) fn kill_while_opening(subject: &dyn Subject) -> u64 {
     let is_done = |changes: &u64| {
         let disk = Simulated::new(*changes);
         disk.crash_after(*changes);

@@ -169,7 +169,7 @@ impl Handle {
 
     /// Reads `bytes` bytes into a new buffer. The caller must have checked that the file is long
     /// enough.
-    pub fn read_new(&self, bytes: usize, offset: u64) -> Result<Vec<u8>, EngineError> {
+    pub(crate) fn read_new(&self, bytes: usize, offset: u64) -> Result<Vec<u8>, EngineError> {
         self.file.read_new(bytes, offset).map_err(EngineError::io(&self.path))
     }
 
@@ -185,11 +185,11 @@ impl Handle {
         self.file.write_at(bytes, offset).map_err(EngineError::io(&self.path))
     }
 
-    pub fn set_bytes(&self, bytes: u64) -> Result<(), EngineError> {
+    pub(crate) fn set_bytes(&self, bytes: u64) -> Result<(), EngineError> {
         self.file.set_len(bytes).map_err(EngineError::io(&self.path))
     }
 
-    pub fn allocate(&self, bytes: u64) {
+    pub(crate) fn allocate(&self, bytes: u64) {
         self.file.allocate(bytes);
     }
 

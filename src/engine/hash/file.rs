@@ -29,7 +29,7 @@ pub struct DataFile {
     seed: ChecksumSeed,
 }
 
-pub fn data_name(number: u32) -> String {
+pub(crate) fn data_name(number: u32) -> String {
     format!("{number:010}.log")
 }
 
@@ -204,11 +204,11 @@ impl Writer {
     }
 
     /// The file if it must be synchronised, and the offset up to which it is durable after that.
-    pub fn unsynced(&self) -> Option<(Arc<DataFile>, u32)> {
+    pub(crate) fn unsynced(&self) -> Option<(Arc<DataFile>, u32)> {
         (self.offset > self.durable).then(|| (Arc::clone(&self.file), self.offset))
     }
 
-    pub fn mark_durable(&mut self, file: u32, offset: u32) {
+    pub(crate) fn mark_durable(&mut self, file: u32, offset: u32) {
         if self.file.number == file {
             self.durable = self.durable.max(offset);
         }

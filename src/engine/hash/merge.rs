@@ -31,7 +31,7 @@ const SMALL_FILES: usize = 4;
 const SHORT_DEAD_PERCENT: u64 = 10;
 
 /// Starts the background threads. They end when the engine closes or fails.
-pub fn start_threads(store: &Arc<Store>) -> Result<Vec<JoinHandle<()>>, EngineError> {
+pub(crate) fn start_threads(store: &Arc<Store>) -> Result<Vec<JoinHandle<()>>, EngineError> {
     let mut work: Vec<(&str, Work<Store>)> = vec![("hash-merge", |store| {
         while store.wait(None) {
             store.maintain()?;

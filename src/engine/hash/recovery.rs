@@ -79,7 +79,7 @@ pub fn open_file(folder: &Folder, store: u64, number: u32) -> Result<DataFile, E
 
 /// Closes the active file of an engine that has crashed. Its end is that of the last complete
 /// batch.
-pub fn seal_active(folder: &Folder, manifest: &mut Manifest) -> Result<(), EngineError> {
+pub(crate) fn seal_active(folder: &Folder, manifest: &mut Manifest) -> Result<(), EngineError> {
     let file = open_file(folder, manifest.store, manifest.active)?;
     let sealed = Sealed { number: manifest.active, bytes: file.find_end()? };
     // Readers will see these entries, so they must be durable first.

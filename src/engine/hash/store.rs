@@ -144,7 +144,7 @@ impl Store {
         !self.must_stop(&signals)
     }
 
-    pub fn must_stop(&self, signals: &Signals) -> bool {
+    pub(crate) fn must_stop(&self, signals: &Signals) -> bool {
         signals.is_closing || self.failure.check().is_err()
     }
 
@@ -246,7 +246,7 @@ impl Store {
     }
 
     /// Closes the active file and marks all files for merging. Returns the next file's number.
-    pub fn merge_all(&self) -> Result<u32, EngineError> {
+    pub(crate) fn merge_all(&self) -> Result<u32, EngineError> {
         let mut active = self.active.lock();
         self.failure.check()?;
         if active.sealed().bytes > 0 {

@@ -71,7 +71,7 @@ pub fn missing(path: &Path, what: &str) -> EngineError {
 }
 
 /// The error for a folder with [`UNFINISHED_SALVAGE`].
-pub fn check_salvage(folder: &Folder, files: &[(String, Kind)]) -> Result<(), EngineError> {
+pub(crate) fn check_salvage(folder: &Folder, files: &[(String, Kind)]) -> Result<(), EngineError> {
     if files.iter().all(|(name, _)| name != UNFINISHED_SALVAGE) {
         return Ok(());
     }

@@ -16,7 +16,7 @@ const LEAST_NEIGHBOURS: usize = 4;
 
 impl Tree {
     /// Returns false if it gave up.
-    pub fn join_fragments(&self) -> Result<bool, EngineError> {
+    pub(crate) fn join_fragments(&self) -> Result<bool, EngineError> {
         let version = Arc::clone(&self.shared.versions.current().version);
         let flushed_bytes = FLUSH_TABLE_BYTES.min(self.shared.options.memtable_bytes);
         let spans =

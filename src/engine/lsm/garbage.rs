@@ -87,7 +87,7 @@ impl<'a> Search<'a> {
     }
 
     /// Stops counting expired values if there are few.
-    pub fn weigh_expiry(&mut self) -> Result<(), EngineError> {
+    pub(crate) fn weigh_expiry(&mut self) -> Result<(), EngineError> {
         let expired_s = std::mem::take(&mut self.expired_s);
         if self.current.version.tables().any(|it| it.meta().expired_entries(expired_s) > 0) {
             let without = self.store_share()?;

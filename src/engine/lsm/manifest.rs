@@ -249,7 +249,7 @@ pub fn load(folder: &Folder) -> Result<Option<(u64, Contents)>, EngineError> {
 }
 
 /// Reads the number in `CURRENT`. Returns None if the line is invalid.
-pub fn parse_current(line: &[u8]) -> Option<u64> {
+pub(crate) fn parse_current(line: &[u8]) -> Option<u64> {
     let (name, crc) = std::str::from_utf8(line).ok()?.strip_suffix('\n')?.split_once(' ')?;
     let sound = crc == format!("{:08x}", crc32fast::hash(name.as_bytes()));
     name.parse().ok().filter(|_| sound)

@@ -13,7 +13,7 @@ const LEVEL0_SLOWDOWN: usize = 12;
 const LEVEL0_STOP: usize = 36;
 /// The size of the SSTables that a flush writes. Most compactions write SSTables of the same size,
 /// so flushes and compactions can reuse each other's obsolete files.
-pub const FLUSH_TABLE_BYTES: u64 = 16 << 20;
+pub(crate) const FLUSH_TABLE_BYTES: u64 = 16 << 20;
 /// A large compaction is divided into slices of this size. After each slice, its old files can be
 /// deleted. So it needs little additional space. Larger SSTables get larger slices.
 const SLICE_BYTES: u64 = 128 << 20;
@@ -102,7 +102,7 @@ impl Options {
     }
 
     /// Less garbage is not worth the flush with which its removal begins.
-    pub fn least_garbage_bytes(&self) -> u64 {
+    pub(crate) fn least_garbage_bytes(&self) -> u64 {
         self.memtable_bytes / 4
     }
 }

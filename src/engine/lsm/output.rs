@@ -57,7 +57,7 @@ impl OutputFiles {
     }
 }
 
-pub fn at_level(tables: &[Arc<Table>], level: u32, run: Option<u64>) -> Vec<LevelTable> {
+pub(crate) fn at_level(tables: &[Arc<Table>], level: u32, run: Option<u64>) -> Vec<LevelTable> {
     let Some(first) = tables.first() else { return Vec::new() };
     let run = run.unwrap_or(first.id());
     tables.iter().map(|table| LevelTable { level, run, table: Arc::clone(table) }).collect()
@@ -118,7 +118,7 @@ impl<'a> RunWriter<'a> {
     }
 
     /// Creates a writer for the flush of a memtable with `bytes` bytes.
-    pub fn for_flush(
+    pub(crate) fn for_flush(
         shared: &'a SharedState,
         bytes: u64,
         origin: Origin,
@@ -132,7 +132,11 @@ impl<'a> RunWriter<'a> {
 
     /// Creates a writer for one table of about `bytes` bytes. It has the format of the deepest
     /// level, to which it will probably move as it is.
-    pub fn for_ingestion(shared: &'a SharedState, bytes: u64, values: &'a LargeValues) -> Self {
+    pub(crate) fn for_ingestion(
+        shared: &'a SharedState,
+        bytes: u64,
+        values: &'a LargeValues,
+    ) -> Self {
         let deepest = shared.versions.current().version.runs().map(|it| it.0).fold(1, u32::max);
         let mut output = RunWriter::new(shared, deepest, u64::MAX, Origin::default(), values);
         if shared.options.sync == SyncPolicy::Always {

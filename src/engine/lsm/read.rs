@@ -104,7 +104,7 @@ impl Reader {
     }
 
     /// Takes the memory of filters and pinned indexes out of the record cache.
-    pub fn tables_changed(&self, versions: &VersionSet) {
+    pub(crate) fn tables_changed(&self, versions: &VersionSet) {
         let (needed, room) = (versions.table_memory_bytes(), self.records_bytes);
         self.records.limit(room.saturating_sub(needed));
         // The margin keeps a store near the limit from warning after every flush.
@@ -278,7 +278,7 @@ impl Reader {
         })
     }
 
-    pub fn add_stats(&self, stats: &mut Stats) {
+    pub(crate) fn add_stats(&self, stats: &mut Stats) {
         stats.reads = self.reads.get();
         stats.cache_bytes = self.cache.usage_bytes() + self.records.usage_bytes();
         stats.cache_hits = self.cache.hits() + self.records.hits.get();
@@ -309,7 +309,7 @@ fn memtables(versions: &VersionSet) -> (Arc<SuperVersion>, Vec<MemtableCursor>) 
 }
 
 /// The keys from `first` to `last` that have an entry in a memtable, also a tombstone. Ascending.
-pub fn memtable_keys(
+pub(crate) fn memtable_keys(
     versions: &VersionSet,
     first: &[u8],
     last: &[u8],

@@ -66,7 +66,7 @@ impl Tree {
 
     /// Makes an attempt. Returns false if it should be tried again.
     #[cfg(test)]
-    pub fn reclaim(&self) -> Result<bool, EngineError> {
+    pub(crate) fn reclaim(&self) -> Result<bool, EngineError> {
         Ok(self.attempt()? != Attempt::GaveUp)
     }
 
@@ -100,7 +100,7 @@ impl Tree {
 
     /// Takes the oldest span first, so that the tombstones above it can go, too. One that does not
     /// fit on the disk is no reason to leave the others.
-    pub fn rewrite_all(&self, newest_first: Vec<Span>) -> Result<bool, EngineError> {
+    pub(crate) fn rewrite_all(&self, newest_first: Vec<Span>) -> Result<bool, EngineError> {
         let (_turn, mut is_done) = (self.reclaiming.lock(), true);
         for span in newest_first.into_iter().rev() {
             is_done &= self.rewrite(span)?;
@@ -110,7 +110,7 @@ impl Tree {
     }
 
     /// Flushes, rewrites all SSTables and deletes the spare files. Returns false if it gave up.
-    pub fn compact_all(&self) -> Result<bool, EngineError> {
+    pub(crate) fn compact_all(&self) -> Result<bool, EngineError> {
         let _turn = self.reclaiming.lock();
         self.flush_committed()?;
         let victims = || self.shared.versions.current().version.large_values().victims;

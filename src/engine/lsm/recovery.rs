@@ -61,7 +61,7 @@ pub fn recover(
     Ok((Tree::new(folder, options, picker, versions, log), replayed))
 }
 
-pub fn log_settings(options: &Options) -> wal::Settings {
+pub(crate) fn log_settings(options: &Options) -> wal::Settings {
     wal::Settings {
         segment_bytes: options.segment_bytes,
         spares: options.wal_spares,
@@ -84,7 +84,7 @@ pub fn fresh(folder: &Folder, files: &[(String, Kind)]) -> Result<Contents, Engi
 }
 
 /// Opens all SSTables that the manifest names, and the files of large values that they use.
-pub fn open_tables(
+pub(crate) fn open_tables(
     folder: &Folder,
     contents: &Contents,
     pin_index: bool,
@@ -104,7 +104,7 @@ pub fn open_tables(
 }
 
 /// Opens an SSTable that the manifest names.
-pub fn open_table(folder: &Folder, id: u64, pin_index: bool) -> Result<Table, EngineError> {
+pub(crate) fn open_table(folder: &Folder, id: u64, pin_index: bool) -> Result<Table, EngineError> {
     Table::open(folder, &files::table(id), id, pin_index).map_err(|error| match error {
         EngineError::Io { path, source } if source.kind() == std::io::ErrorKind::NotFound => {
             files::missing(Path::new(&path), "missing, but the manifest names it")

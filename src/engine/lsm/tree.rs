@@ -82,7 +82,7 @@ impl Tree {
     }
 
     /// Whether the active memtable is full, so that it has to be flushed.
-    pub fn is_memtable_full(&self) -> bool {
+    pub(crate) fn is_memtable_full(&self) -> bool {
         let limit = self.shared.options.memtable_bytes;
         self.shared.versions.current().active.bytes() >= limit
             || self.commit_log.bytes_since_switch() >= limit.saturating_mul(LOG_PER_MEMTABLE)
@@ -90,7 +90,7 @@ impl Tree {
 
     /// Whether the active memtable can become immutable now. There must be room for one more
     /// immutable memtable, and for one more sorted run on level 0.
-    pub fn may_switch_memtable(&self) -> bool {
+    pub(crate) fn may_switch_memtable(&self) -> bool {
         let (current, options) = (self.shared.versions.current(), &self.shared.options);
         let is_level0_full = current.version.level0_runs() >= options.level0_stop;
         // If no compaction is possible, waiting for more room on level 0 would never end.
@@ -100,7 +100,7 @@ impl Tree {
 
     /// Makes the active memtable immutable, so that it is flushed. The caller must hold the lock of
     /// the log.
-    pub fn switch_memtable(&self, log: &mut Log) {
+    pub(crate) fn switch_memtable(&self, log: &mut Log) {
         self.commit_log.memtable_switched();
         self.shared.versions.switch_memtable(log.last_sequence());
         self.throttle.adjust(&self.shared);
@@ -108,7 +108,7 @@ impl Tree {
     }
 
     /// The same, unless the active memtable is empty.
-    pub fn switch_memtable_if_any(&self) {
+    pub(crate) fn switch_memtable_if_any(&self) {
         let mut log = self.commit_log.log.lock();
         if !self.shared.versions.current().active.is_empty() {
             self.switch_memtable(&mut log);
@@ -116,7 +116,7 @@ impl Tree {
     }
 
     /// Waits until there is room in memory and on level 0. This is a write stall.
-    pub fn wait_for_room(&self) -> Result<(), EngineError> {
+    pub(crate) fn wait_for_room(&self) -> Result<(), EngineError> {
         if self.shared.options.inline {
             return self.work();
         }
@@ -135,14 +135,14 @@ impl Tree {
     }
 
     /// Level 0 has a new run.
-    pub fn tables_changed(&self) {
+    pub(crate) fn tables_changed(&self) {
         self.throttle.adjust(&self.shared);
         self.reader.tables_changed(&self.shared.versions);
         self.compactor.tables_changed(&self.shared.signals);
     }
 
     /// Runs one compaction, if there is one to do. Returns whether there was.
-    pub fn compact_once(&self) -> Result<bool, EngineError> {
+    pub(crate) fn compact_once(&self) -> Result<bool, EngineError> {
         let Some(compacted) = self.compactor.compact_once(&self.shared)? else { return Ok(false) };
         self.throttle.left_level0(compacted.level0_bytes, compacted.took);
         self.throttle.adjust(&self.shared);
@@ -151,7 +151,7 @@ impl Tree {
     }
 
     /// Flushes all immutable memtables in the current thread.
-    pub fn flush_all(&self) -> Result<(), EngineError> {
+    pub(crate) fn flush_all(&self) -> Result<(), EngineError> {
         loop {
             let oldest = self.shared.versions.current().immutable.last().cloned();
             let Some(oldest) = oldest else { return Ok(()) };
@@ -168,7 +168,7 @@ impl Tree {
     }
 
     /// Does the work of the background threads after a commit, if the engine has none.
-    pub fn work_inline(&self) -> Result<(), EngineError> {
+    pub(crate) fn work_inline(&self) -> Result<(), EngineError> {
         if !self.shared.options.inline {
             return Ok(());
         }
@@ -181,7 +181,7 @@ impl Tree {
 
     /// Checks whether the store is quiet: there are few writes at present. Some compaction
     /// strategies wait for this.
-    pub fn check_quiet(&self, requests: &mut Requests) {
+    pub(crate) fn check_quiet(&self, requests: &mut Requests) {
         let logged_bytes = self.commit_log.written_bytes();
         requests.compactions.check_quiet(logged_bytes, self.shared.options.memtable_bytes);
     }

@@ -92,7 +92,11 @@ impl Run {
     }
 
     /// Some of its SSTables, with their place.
-    pub fn at_level(&self, level: u32, tables: &[Arc<Table>]) -> impl Iterator<Item = LevelTable> {
+    pub(crate) fn at_level(
+        &self,
+        level: u32,
+        tables: &[Arc<Table>],
+    ) -> impl Iterator<Item = LevelTable> {
         tables.iter().map(move |table| LevelTable { level, run: self.id, table: Arc::clone(table) })
     }
 
@@ -241,12 +245,12 @@ impl Version {
     }
 
     /// How many bytes of the files of large values are still used.
-    pub fn live_blob_bytes(&self) -> u64 {
+    pub(crate) fn live_blob_bytes(&self) -> u64 {
         self.live_blob_bytes.values().sum()
     }
 
     /// The files of large values that are victims.
-    pub fn large_values(&self) -> LargeValues {
+    pub(crate) fn large_values(&self) -> LargeValues {
         let is_victim = |blob: &&Arc<BlobFile>| {
             let live = self.live_blob_bytes.get(&blob.number()).copied().unwrap_or_default();
             live as f64 <= blob.bytes() as f64 * VICTIM_LIVE_SHARE
@@ -257,7 +261,10 @@ impl Version {
     }
 
     /// The SSTable that uses the most bytes in victims.
-    pub fn most_garbage_references(&self, is_idle: impl Fn(u64) -> bool) -> Option<LevelTable> {
+    pub(crate) fn most_garbage_references(
+        &self,
+        is_idle: impl Fn(u64) -> bool,
+    ) -> Option<LevelTable> {
         let LargeValues { victims, .. } = self.large_values();
         if victims.is_empty() {
             return None;
@@ -345,7 +352,7 @@ impl Version {
         self.levels.iter().map(count).collect()
     }
 
-    pub fn entries_per_level(&self) -> Vec<u64> {
+    pub(crate) fn entries_per_level(&self) -> Vec<u64> {
         self.levels.iter().map(|level| level.runs.iter().map(|run| run.entries).sum()).collect()
     }
 

@@ -33,11 +33,11 @@ pub struct At {
 }
 
 impl At {
-    pub fn to_u64(self) -> u64 {
+    pub(crate) fn to_u64(self) -> u64 {
         u64::from(self.chunk) << 32 | u64::from(self.offset)
     }
 
-    pub fn from_u64(number: u64) -> At {
+    pub(crate) fn from_u64(number: u64) -> At {
         At { chunk: (number >> 32) as u32, offset: number as u32 }
     }
 }

@@ -131,12 +131,12 @@ impl Memtable {
 
     /// Makes the memtable immutable. There will be no new batches, but some may still be applied.
     /// `last_sequence` is the last sequence number of all of them.
-    pub fn mark_immutable(&self, last_sequence: u64) {
+    pub(crate) fn mark_immutable(&self, last_sequence: u64) {
         self.last_sequence.store(last_sequence, Relaxed);
     }
 
     /// Waits until all batches were applied.
-    pub fn wait_for_writers(&self) {
+    pub(crate) fn wait_for_writers(&self) {
         if !self.is_quiet.load(Acquire) {
             drop(self.pins.write());
             self.is_quiet.store(true, Release);
@@ -177,7 +177,7 @@ impl Memtable {
     }
 
     /// The keys and values of all changes, including those that later ones have replaced.
-    pub fn committed_bytes(&self) -> u64 {
+    pub(crate) fn committed_bytes(&self) -> u64 {
         self.committed_bytes.load(Relaxed)
     }
 

@@ -201,7 +201,7 @@ fn sorted<'k, T: Copy>(
 }
 
 /// The positions of all keys, in the order of the keys.
-pub fn sorted_places<S: Deref<Target = Shard>>(shards: &[S]) -> impl Iterator<Item = Place> {
+pub(crate) fn sorted_places<S: Deref<Target = Shard>>(shards: &[S]) -> impl Iterator<Item = Place> {
     // With the index of a key instead of its address, the list takes a third less memory.
     let numbered = || {
         let lengths = shards.iter().map(|shard| shard.keys().len() as u32);

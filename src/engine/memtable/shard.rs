@@ -105,7 +105,7 @@ impl Shard {
     }
 
     /// The first address of some key with this hash.
-    pub fn likely_place(&self, hash: u64) -> Option<At> {
+    pub(crate) fn likely_place(&self, hash: u64) -> Option<At> {
         self.table.find(hash, |_| true)
     }
 
@@ -136,7 +136,7 @@ impl Shard {
     }
 
     /// The entry that a key had at the start of a scan.
-    pub fn get_for(&self, scan: u64, key: &[u8], first: At) -> Option<Found> {
+    pub(crate) fn get_for(&self, scan: u64, key: &[u8], first: At) -> Option<Found> {
         match self.undo.before(scan, key) {
             Some(old) => old.clone(),
             None => Some(self.found(self.newest(first))),

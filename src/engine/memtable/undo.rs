@@ -60,7 +60,7 @@ impl Scans {
     }
 
     /// Must be called before a batch is applied. No scan begins until the guard is dropped.
-    pub fn hold_off(&self) -> (RwLockReadGuard<'_, u64>, OpenScans) {
+    pub(crate) fn hold_off(&self) -> (RwLockReadGuard<'_, u64>, OpenScans) {
         let latest = self.latest.read();
         let scans = OpenScans { oldest: self.oldest.load(Relaxed), latest: *latest };
         (latest, scans)

@@ -93,11 +93,11 @@ impl BlockCache {
     }
 
     /// The memory of all blocks in the cache.
-    pub fn usage_bytes(&self) -> u64 {
+    pub(crate) fn usage_bytes(&self) -> u64 {
         self.blocks.as_ref().map_or(0, |blocks| blocks.weight())
     }
 
-    pub fn capacity_bytes(&self) -> u64 {
+    pub(crate) fn capacity_bytes(&self) -> u64 {
         self.blocks.as_ref().map_or(0, |blocks| blocks.capacity())
     }
 

@@ -52,7 +52,7 @@ impl Expiry {
     }
 
     /// (No later than this second since 1970, how many), ascending.
-    pub fn upper_bounds(&self) -> Vec<(u64, u64)> {
+    pub(crate) fn upper_bounds(&self) -> Vec<(u64, u64)> {
         self.buckets.iter().map(|bucket| (bucket.last_s, bucket.entries)).collect()
     }
 

@@ -13,7 +13,7 @@ use super::index::BlockHandle;
 use crate::codec::Fields;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-pub const FOOTER_BYTES: usize = 3 * 12 + 4 + 4 + 8;
+pub(crate) const FOOTER_BYTES: usize = 3 * 12 + 4 + 4 + 8;
 const SECTIONS_BYTES: usize = 3 * 12;
 const MAGIC: &[u8; 8] = b"QTABLE\r\n";
 

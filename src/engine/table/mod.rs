@@ -92,13 +92,14 @@ pub(crate) use reader::Wait;
 pub(crate) use records::RecordCache;
 pub use run::RunCursor;
 pub use spares::{Spares, is_spare};
-pub use verify::{Verified, verify, verify_with};
+pub(crate) use verify::verify_with;
+pub use verify::{Verified, verify};
 pub(crate) use wreck::{Remnant, Wreck};
 
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The format of the tables that this build writes, and the only one that it reads.
-pub const FORMAT_VERSION: u32 = 2;
+pub(crate) const FORMAT_VERSION: u32 = 2;
 
 /// The hash of a key that memtables, filters and blocks share, so that a request hashes once. It is
 /// part of the format.

@@ -111,7 +111,7 @@ impl Properties {
     }
 
     /// The memory for fields on the heap.
-    pub fn heap_bytes(&self) -> usize {
+    pub(crate) fn heap_bytes(&self) -> usize {
         self.first_key.len() + self.last_key.len() + self.blob_references.capacity() * 16
     }
 }

@@ -233,7 +233,7 @@ impl Table {
 
     /// Some keys that divide the SSTable into parts of about the same size. There is one for some
     /// hundred blocks.
-    pub fn sample_keys(&self) -> impl Iterator<Item = Vec<u8>> + '_ {
+    pub(crate) fn sample_keys(&self) -> impl Iterator<Item = Vec<u8>> + '_ {
         (0..self.top.entries()).map_while(|at| self.top.separator(at).ok().flatten())
     }
 
@@ -291,7 +291,7 @@ impl Table {
     ///
     /// # Errors
     /// `Corrupt`, where a block's entries are malformed although its checksum is right.
-    pub fn get_cached(
+    pub(crate) fn get_cached(
         &self,
         key: &[u8],
         hash: u64,

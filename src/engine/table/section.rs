@@ -14,7 +14,7 @@ use std::cell::RefCell;
 use zstd::bulk::{Compressor, Decompressor};
 
 /// The size of the compression type and the checksum. They follow the bytes of each section.
-pub const TRAILER_BYTES: usize = 5;
+pub(crate) const TRAILER_BYTES: usize = 5;
 /// The largest section that is compressed. If a compressed section claims to be larger, it is
 /// damaged.
 const MOST_PLAIN_BYTES: usize = 64 << 20;
@@ -104,7 +104,7 @@ fn checksum(table: u64, offset: u64, bytes: &[u8]) -> u32 {
 }
 
 /// Checks and decompresses a section. The error says what is wrong.
-pub fn decode_section(table: u64, offset: u64, encoded: &[u8]) -> Result<Plain, String> {
+pub(crate) fn decode_section(table: u64, offset: u64, encoded: &[u8]) -> Result<Plain, String> {
     let Some((rest, sum)) = encoded.split_last_chunk::<4>() else {
         return Err(format!("a section of {} bytes", encoded.len()));
     };
@@ -122,7 +122,7 @@ pub fn decode_section(table: u64, offset: u64, encoded: &[u8]) -> Result<Plain, 
 }
 
 /// The size of the section with which `bytes` begin, going by its checksum alone.
-pub fn first_section_bytes(table: u64, offset: u64, bytes: &[u8]) -> Option<usize> {
+pub(crate) fn first_section_bytes(table: u64, offset: u64, bytes: &[u8]) -> Option<usize> {
     let (seed, mut hasher, mut hashed) =
         (checksum(table, offset, &[]), crc32fast::Hasher::new(), 0);
     let mut trailers = bytes.windows(TRAILER_BYTES).enumerate().filter(|(_, it)| it[0] <= ZSTD);
@@ -144,7 +144,7 @@ pub enum Plain {
 
 impl Plain {
     /// Returns the content if `encoded` has only this section. The bytes are not copied.
-    pub fn of_own(self, mut encoded: Vec<u8>) -> Bytes {
+    pub(crate) fn of_own(self, mut encoded: Vec<u8>) -> Bytes {
         match self {
             Plain::First(len) => {
                 encoded.truncate(len);
@@ -155,7 +155,7 @@ impl Plain {
     }
 
     /// Returns the content as a slice of the buffer. It keeps the whole buffer in memory.
-    pub fn of_shared(self, encoded: &Bytes) -> Bytes {
+    pub(crate) fn of_shared(self, encoded: &Bytes) -> Bytes {
         match self {
             Plain::First(len) => encoded.slice(..len),
             Plain::Decompressed(bytes) => bytes,

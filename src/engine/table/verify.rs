@@ -47,7 +47,7 @@ pub fn verify(
 ///
 /// # Errors
 /// Stops at the first error of `on_error`, and returns it.
-pub fn verify_with(
+pub(crate) fn verify_with(
     table: &Table,
     mut entry: impl FnMut(&[u8], Item<'_>) -> Result<(), EngineError>,
     mut on_error: impl FnMut(EngineError) -> Result<(), EngineError>,

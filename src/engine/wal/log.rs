@@ -256,14 +256,14 @@ impl Log {
     /// The oldest file that must be synchronised, and the sequence number up to which the log is
     /// durable after that. The caller synchronises the file without the lock of the log, and then
     /// calls [`mark_durable`](Log::mark_durable).
-    pub fn unsynced(&self) -> Option<(Handle, u64)> {
+    pub(crate) fn unsynced(&self) -> Option<(Handle, u64)> {
         let last = self.last_sequence();
         let active = || (last > self.durable_sequence).then(|| (self.handle.clone(), last));
         self.unsynced_sealed().or_else(active)
     }
 
     /// Like `unsynced`, but only for full segments.
-    pub fn unsynced_sealed(&self) -> Option<(Handle, u64)> {
+    pub(crate) fn unsynced_sealed(&self) -> Option<(Handle, u64)> {
         self.sealed.iter().find_map(|sealed| {
             let handle = sealed.unsynced.as_ref()?;
             Some((handle.clone(), sealed.segment.last_sequence))
@@ -271,7 +271,7 @@ impl Log {
     }
 
     /// All changes up to `sequence` are durable now, in the log or in SSTables.
-    pub fn mark_durable(&mut self, sequence: u64) {
+    pub(crate) fn mark_durable(&mut self, sequence: u64) {
         self.durable_sequence = self.durable_sequence.max(sequence.min(self.last_sequence()));
         for sealed in &mut self.sealed {
             if sealed.segment.last_sequence <= self.durable_sequence {
@@ -366,7 +366,7 @@ impl Log {
     }
 
     /// How many bytes a replay would have to read if all changes up to `sequence` were in SSTables.
-    pub fn bytes_since(&self, sequence: u64) -> u64 {
+    pub(crate) fn bytes_since(&self, sequence: u64) -> u64 {
         let segments = self.segments().into_iter();
         segments.filter(|segment| segment.last_sequence > sequence).map(|s| s.bytes).sum()
     }

@@ -78,15 +78,15 @@ mod start;
 pub use log::{Appended, Log, Segment, Settings};
 pub(crate) use maintenance::release_spares;
 pub use maintenance::{maintain, retire, sync};
-pub use reader::read_segment;
+pub(crate) use reader::read_segment;
+pub(crate) use record::check_batch;
 pub use record::{
     Change, Changes, ChecksumSeed, Group, HEADER_BYTES as RECORD_HEADER_BYTES,
-    Header as RecordHeader, MAX_BATCH_BYTES, MAX_KEY_BYTES, check_batch, find_headers,
+    Header as RecordHeader, MAX_BATCH_BYTES, MAX_KEY_BYTES, find_headers,
 };
 pub use replay::{Replayed, Salvage, Salvaged, Torn, replay};
 pub use segment::{
-    FORMAT_VERSION, FillSpeed, HEADER_BYTES as SEGMENT_HEADER_BYTES, Header as SegmentHeader,
-    segment_name,
+    FillSpeed, HEADER_BYTES as SEGMENT_HEADER_BYTES, Header as SegmentHeader, segment_name,
 };
 
 #[cfg(test)]

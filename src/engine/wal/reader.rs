@@ -46,7 +46,7 @@ impl Reader {
         self.handle.path()
     }
 
-    pub fn into_chunk(self) -> Vec<u8> {
+    pub(crate) fn into_chunk(self) -> Vec<u8> {
         self.chunk
     }
 
@@ -114,7 +114,7 @@ impl Reader {
 ///
 /// # Errors
 /// If the header is damaged, if a record with a right checksum is malformed, or after an I/O error.
-pub fn read_segment(
+pub(crate) fn read_segment(
     folder: &Folder,
     number: u64,
     mut each: impl FnMut(u64, &[u8], Item<'_>) -> bool,

@@ -57,7 +57,7 @@ impl<'a> Change<'a> {
     }
 
     /// A value that expires. `expires_s` is the time in seconds since 1970, or 0 for never.
-    pub fn put_until(key: &'a [u8], value: &'a [u8], expires_s: u64) -> Self {
+    pub(crate) fn put_until(key: &'a [u8], value: &'a [u8], expires_s: u64) -> Self {
         Change { key, item: Item { kind: Kind::Value, expires_s, value } }
     }
 
@@ -66,7 +66,7 @@ impl<'a> Change<'a> {
     }
 
     /// The size of the change in a record, without the record header.
-    pub fn encoded_bytes(&self) -> usize {
+    pub(crate) fn encoded_bytes(&self) -> usize {
         let value = if self.item.kind == Kind::Tombstone { 0 } else { 4 + self.item.value.len() };
         let expiry = if self.item.expires_s == 0 { 0 } else { 8 };
         MIN_CHANGE_BYTES + value + expiry + self.key.len()
@@ -95,7 +95,9 @@ impl<'a> Change<'a> {
 ///
 /// # Errors
 /// If a key is longer than [`MAX_KEY_BYTES`], or the batch longer than [`MAX_BATCH_BYTES`].
-pub fn check_batch<'a>(changes: impl IntoIterator<Item = Change<'a>>) -> Result<usize, String> {
+pub(crate) fn check_batch<'a>(
+    changes: impl IntoIterator<Item = Change<'a>>,
+) -> Result<usize, String> {
     changes.into_iter().try_fold(0, |bytes, change| add(bytes, &change))
 }
 

@@ -17,7 +17,7 @@ use std::time::Duration;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The version of the segment format. Segments with another version cannot be read.
-pub const FORMAT_VERSION: u8 = 3;
+pub(crate) const FORMAT_VERSION: u8 = 3;
 /// The size of the header. The records begin after it.
 pub const HEADER_BYTES: u64 = 48;
 const MAGIC: &[u8; 4] = b"QWAL";

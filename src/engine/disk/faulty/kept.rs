@@ -30,7 +30,7 @@ struct Content {
 
 impl Kept {
     /// Whether the file below is not the whole truth.
-    pub fn has_any(&self) -> bool {
+    pub(crate) fn has_any(&self) -> bool {
         self.any.load(Relaxed)
     }
 
@@ -83,7 +83,7 @@ impl Kept {
     }
 
     /// Writes and synchronises what was kept back, and keeps nothing from then on.
-    pub fn write_out(&self) -> io::Result<()> {
+    pub(crate) fn write_out(&self) -> io::Result<()> {
         let mut content = self.content.lock();
         content.as_mut().map_or(Ok(()), Content::write_out)?;
         let written = content.take();

@@ -78,7 +78,7 @@ impl Content {
     }
 
     /// Replaces a page. The length of the file does not change.
-    pub fn set_page(&mut self, number: u64, page: Option<Arc<Page>>) {
+    pub(crate) fn set_page(&mut self, number: u64, page: Option<Arc<Page>>) {
         match page {
             Some(page) => self.pages.insert(number, page),
             None => self.pages.remove(&number),
@@ -101,7 +101,7 @@ impl Content {
 
     /// The number of pages that need memory.
     #[cfg(test)]
-    pub fn held_pages(&self) -> usize {
+    pub(crate) fn held_pages(&self) -> usize {
         self.pages.len()
     }
 }

@@ -38,7 +38,7 @@ impl Schedule {
 
     /// Checks once per interval whether the store is quiet. `logged_bytes` is how much the log has
     /// written since the engine was opened.
-    pub fn check_quiet(&mut self, logged_bytes: u64, memtable_bytes: u64) {
+    pub(crate) fn check_quiet(&mut self, logged_bytes: u64, memtable_bytes: u64) {
         let now = Instant::now();
         let (when, before) = *self.checked.get_or_insert((now, logged_bytes));
         if now.duration_since(when) >= QUIET_INTERVAL {
@@ -108,12 +108,12 @@ impl Output {
     }
 }
 
-pub fn origin_of(inputs: &[LevelTable]) -> Origin {
+pub(crate) fn origin_of(inputs: &[LevelTable]) -> Origin {
     inputs.iter().map(|input| input.table.origin()).reduce(Origin::union).unwrap_or_default()
 }
 
 /// Whether neither is newer throughout.
-pub fn interleave(a: Origin, b: Origin) -> bool {
+pub(crate) fn interleave(a: Origin, b: Origin) -> bool {
     a.min_sequence <= b.max_sequence && b.min_sequence <= a.max_sequence
 }
 

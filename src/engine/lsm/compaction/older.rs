@@ -33,7 +33,7 @@ impl Older {
         Older::Tables(older, Box::new(BlockCache::new(1 << 20, 4_096)))
     }
 
-    pub fn may_have(&self, key: &[u8]) -> Result<bool, EngineError> {
+    pub(crate) fn may_have(&self, key: &[u8]) -> Result<bool, EngineError> {
         Ok(match self {
             Older::Ranges(ranges) => {
                 let at = ranges.partition_point(|(_, last)| **last < *key);

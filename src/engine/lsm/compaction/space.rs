@@ -39,7 +39,7 @@ impl Floor {
     }
 
     /// How much may be written between two looks at the disk.
-    pub fn step_bytes(self, shared: &SharedState) -> u64 {
+    pub(crate) fn step_bytes(self, shared: &SharedState) -> u64 {
         (self.bytes(shared) / 8).min(4 << 20)
     }
 

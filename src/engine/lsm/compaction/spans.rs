@@ -92,7 +92,7 @@ enum State {
 }
 
 impl Request {
-    pub fn job_ended(&mut self, rewrite: &mut Rewrite) {
+    pub(crate) fn job_ended(&mut self, rewrite: &mut Rewrite) {
         self.rest.first_key = std::mem::take(&mut rewrite.next_key);
         self.state = if rewrite.is_done { State::Waiting } else { State::Ended(false) };
     }

@@ -220,7 +220,7 @@ impl Block {
 
     /// The same where the block is not needed any more: its count of users, which all readers of a
     /// hot block write, is left alone.
-    pub fn into_found(self, key: &[u8], hash: u64) -> Result<Option<Found>, Malformed> {
+    pub(crate) fn into_found(self, key: &[u8], hash: u64) -> Result<Option<Found>, Malformed> {
         let Some(entry) = self.find(key, hash)? else { return Ok(None) };
         let mut value = self.bytes;
         value.truncate(entry.end);
