@@ -6,7 +6,7 @@ use criterion::{
     BenchmarkId, Criterion, SamplingMode, Throughput, criterion_group, criterion_main,
 };
 use quorate_report::plot::{Description, draw};
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use quorate_report::{RunWriter, Selection, read};
 use std::path::Path;
 

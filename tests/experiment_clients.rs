@@ -1,7 +1,9 @@
 //! Clients as applications are: timeouts, retries, think time, several keys, and groups.
 
 use crate::common::experiment::{experiment, stderr};
-use quorate_report::internal::{Metric, TrialRecord, read_record};
+use quorate_report::metric::Metric;
+use quorate_report::read;
+use quorate_report::record::Trial;
 
 const SIMULATED: &str = "\
 name: x
@@ -17,7 +19,7 @@ retry_disturbed: 0
 ";
 
 /// The trials of an experiment with these values of `--set`, and what it has printed.
-pub fn run(yaml: &str, settings: &[&str]) -> (Vec<TrialRecord>, String) {
+pub fn run(yaml: &str, settings: &[&str]) -> (Vec<Trial>, String) {
     let folder = tempfile::tempdir().unwrap();
     let settings = settings.iter().flat_map(|it| ["--set", it]);
     let output = experiment(folder.path(), yaml).args(settings).output().unwrap();
@@ -27,10 +29,10 @@ pub fn run(yaml: &str, settings: &[&str]) -> (Vec<TrialRecord>, String) {
         let mut all = std::fs::read_dir(path).unwrap().map(Result::unwrap);
         all.find(|it| it.file_type().unwrap().is_dir()).unwrap().path()
     };
-    (read_record(&first(first(folder.path().join("results")))).unwrap().trials, printed)
+    (read(&first(first(folder.path().join("results")))).unwrap().trials, printed)
 }
 
-pub fn value(trial: &TrialRecord, name: &str) -> f64 {
+pub fn value(trial: &Trial, name: &str) -> f64 {
     Metric::parse(name).unwrap().read(trial).number().unwrap_or_else(|| panic!("no {name}"))
 }
 

@@ -2,7 +2,8 @@
 
 use crate::common::experiment::{PROGRAM, SHORT, experiment, stderr};
 use crate::common::until;
-use quorate_report::{hosts, read};
+use quorate_report::read;
+use quorate_report::store::hosts;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use std::fs;
 use std::io::{BufRead, BufReader, Read};

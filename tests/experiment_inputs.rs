@@ -3,7 +3,7 @@
 use crate::common::experiment::{PROGRAM, experiment, stderr};
 use crate::experiment_simulation::{measure, trials};
 use hdrhistogram::serialization::interval_log::{IntervalLogIterator, LogEntry};
-use quorate_report::trial::{Mode, Trial};
+use quorate_report::record::{Mode, Trial};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -3,7 +3,7 @@
 use crate::common::experiment::{experiment, stderr};
 use crate::experiment_simulation::{measure, planned, trials};
 use quorate_laboratory::{Backend, Source, plan_experiment, read_experiment};
-use quorate_report::trial::Trial;
+use quorate_report::record::Trial;
 
 const HEAD: &str = "name: x\nquestion: Why?\nretry_disturbed: 0\n";
 

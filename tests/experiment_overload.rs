@@ -2,10 +2,10 @@
 
 use crate::common::experiment::{experiment, stderr};
 use crate::experiment_clients::{assert_near, run, value};
-use quorate_report::internal::TrialRecord;
+use quorate_report::record::Trial;
 
 /// Acknowledged operations per second in this part of the measured phase.
-fn goodput(trial: &TrialRecord, seconds: std::ops::Range<f64>) -> f64 {
+fn goodput(trial: &Trial, seconds: std::ops::Range<f64>) -> f64 {
     let rows = trial.series.iter().filter(|it| it.kind == "all" && seconds.contains(&it.second));
     rows.map(|it| it.acknowledged).sum::<u64>() as f64 / (seconds.end - seconds.start)
 }

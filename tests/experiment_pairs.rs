@@ -3,8 +3,8 @@
 use crate::experiment_answers::Folder;
 use crate::experiment_simulation::{planned, trials};
 use quorate_laboratory::{Source, plan_experiment, read_experiment};
-use quorate_report::internal::read_record;
-use quorate_report::trial::Trial;
+use quorate_report::read;
+use quorate_report::record::Trial;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -124,7 +124,7 @@ fn a_seed_names_its_ring_and_the_default_one_is_drawn_unless_it_is_kept() {
 fn a_replay_takes_the_seeds_that_a_release_has_recorded() {
     for release in ["bdc3949", "07a06158", "04b50656", "e529008b", "4d58bf61"] {
         let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(release);
-        let run = read_record(&dir.join("results")).unwrap();
+        let run = read(&dir.join("results")).unwrap();
         let source = Source::read(&dir.join("results/spec.yaml")).unwrap();
         let experiment = read_experiment(&source, &[]).unwrap();
         let plan = plan_experiment(&source, experiment, &[]).unwrap().0;

@@ -3,7 +3,7 @@
 
 use quorate_laboratory::simulation::{self, Bench, Done, Ending};
 use quorate_laboratory::{Backend, Interrupt, Plan, Source, plan_experiment, read_experiment};
-use quorate_report::trial::{OperationResult, Trial};
+use quorate_report::record::{OperationResult, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
@@ -21,7 +21,7 @@ pub fn trials(text: &str) -> Vec<Trial> {
     let mut trials = Vec::new();
     let keep = |place: usize, ending: Ending| {
         assert_eq!(place, trials.len(), "in the order of the plan");
-        trials.push(ending.unwrap().trial);
+        trials.push(ending.unwrap());
         Ok(())
     };
     let bench = Bench { phases: plan.spec.phases_on(Backend::Simulation), interrupt: &interrupt };

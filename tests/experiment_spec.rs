@@ -4,8 +4,8 @@ use quorate_laboratory::{
     KeyRanges, Plan, Source, SpecError, durability_of, expected, plan_experiment, promises,
     read_experiment,
 };
-use quorate_report::answer::same_choice;
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
+use quorate_report::tidy::same_choice;
 use quorate_workloads::Workload;
 use std::fs;
 use std::path::Path;

@@ -50,7 +50,7 @@ const CRATES: &[Crate] = &[
         order: &[
             "collect", "words", "number", "text", "error", "record", "metric", "store", "tidy",
             "verdict", "compare", "tables", "summary", "plot", "page", "render", "writer",
-            "listing", "internal", RELEASED,
+            "listing",
         ],
         pure: &["record", "metric", "verdict"],
     },

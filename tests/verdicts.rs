@@ -41,7 +41,7 @@ impl Case {
             let runs =
                 quorate_report::listing::list(&folder.path().join("results")).unwrap_or_default();
             let answer = runs.into_iter().find_map(|it| it.answer);
-            let best = answer.filter(|it| it.outcome == quorate_report::answer::Outcome::Best);
+            let best = answer.filter(|it| it.outcome == quorate_report::verdict::Outcome::Best);
             return (
                 output,
                 best.filter(|it| it.choices.len() > 1).map(|it| it.choices[0].name.clone()),

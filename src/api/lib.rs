@@ -52,10 +52,10 @@ pub mod ttl;
 
 use bytes::Bytes;
 pub use level::{Level, UnknownLevel};
-pub use text::shortened;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Attempt, Change, Record, SetChange};
 use quorate_strategies::partitioning::TokenRange;
+pub use text::shortened;
 
 /// Why a node is not ready after an error of its disk.
 pub const READ_ONLY: &str = "this node takes no writes since an error of its disk; first follow \

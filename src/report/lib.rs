@@ -27,7 +27,6 @@
 //! | `tables`, `summary` | Tables as text, CSV, Markdown and LaTeX |
 //! | `plot`, `page` | Figures, and `report.html` |
 //! | `render`, `writer`, `listing` | Whole folders |
-//! | `internal`, `released` | What other crates import |
 //!
 //! Invariants:
 //!
@@ -52,27 +51,30 @@
 mod collect;
 pub mod compare;
 mod error;
-#[doc(hidden)]
-pub mod internal;
 pub mod listing;
-mod metric;
+pub mod metric;
 pub mod number;
 mod page;
 pub mod plot;
-mod record;
-mod released;
+pub mod record;
 mod render;
 #[cfg(test)]
 mod sample;
-mod store;
+pub mod store;
 mod summary;
 mod tables;
 #[cfg(test)]
 mod tests;
 pub mod text;
-mod tidy;
-mod verdict;
+pub mod tidy;
+pub mod verdict;
 mod words;
 mod writer;
 
-pub use released::*;
+pub use error::ReportError;
+pub use record::Selection;
+pub use render::{render, render_with};
+pub use store::read;
+pub use summary::Summary;
+pub use tables::overview::Presentation;
+pub use writer::RunWriter;

@@ -2,7 +2,7 @@
 
 use crate::error::ReportError;
 use crate::store::{files, reader};
-use crate::summary::{Summary, answer_document};
+use crate::summary::Summary;
 use crate::tables::csv_files;
 use crate::tables::export::MainTable;
 use crate::tables::overview::Presentation;
@@ -18,12 +18,12 @@ pub fn render(dir: &Path) -> Result<Summary, ReportError> {
 
 /// The same with another selection of trials, or with intervals.
 pub fn render_with(dir: &Path, presentation: &Presentation) -> Result<Summary, ReportError> {
-    let run = reader::read_record(dir)?;
+    let run = reader::read(dir)?;
     csv_files::write(dir, &run)?;
-    let mut summary = Summary::of(dir, run, presentation);
+    let mut summary = Summary::new(dir, run, presentation);
     let (plots, warnings) = {
         let tidy = tidy::Table::of(
-            vec![tidy::Source::new(dir, summary.record(), summary.admitted.clone())?],
+            vec![tidy::Source::new(dir, summary.run(), summary.admitted.clone())?],
             search_merit,
         );
         tidy::write(dir, &tidy)?;
@@ -33,7 +33,7 @@ pub fn render_with(dir: &Path, presentation: &Presentation) -> Result<Summary, R
     let table = MainTable::of(&summary.overview());
     table.write(dir)?;
     files::write_whole(&dir.join(files::SUMMARY), summary.to_string().as_bytes())?;
-    files::write_json(&dir.join(files::ANSWER), &answer_document(&summary))?;
+    files::write_json(&dir.join(files::ANSWER), &summary.answer)?;
     page::write(dir, &summary, &table, &plots)?;
     Ok(summary)
 }

@@ -1,7 +1,7 @@
 //! Made-up runs for the tests of this folder: plausible in shape, the same every time.
 
 use crate::record::*;
-use crate::record::{Trial, TrialRecord};
+use crate::record::{FaultKind, FaultWindow, Trial};
 use crate::summary::Summary;
 use quorate_checks::latencies::add;
 use rand::{RngExt, SeedableRng};
@@ -60,11 +60,13 @@ pub(crate) fn info() -> RunInfo {
         builds: Default::default(),
         made_with: BTreeMap::new(),
         resumed_utc: Vec::new(),
+        targets_window: None,
+        strategies: Vec::new(),
     }
 }
 
 /// One trial per combination, in the order in which a runner would go through them.
-pub(crate) fn trials(matrix: &Matrix<'_>) -> Vec<TrialRecord> {
+pub(crate) fn trials(matrix: &Matrix<'_>) -> Vec<Trial> {
     let mut trials = Vec::new();
     for workload in matrix.workloads {
         for rate in matrix.rates {
@@ -87,7 +89,7 @@ pub(crate) fn trials(matrix: &Matrix<'_>) -> Vec<TrialRecord> {
     trials
 }
 
-fn trial(number: usize, cell: Cell, seconds: u32) -> TrialRecord {
+fn trial(number: usize, cell: Cell, seconds: u32) -> Trial {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(number as u64);
     let Mode::Open { rate } = cell.mode else { unreachable!("samples are open loops") };
     let reads = if cell.workload.ends_with('a') { 0.5 } else { 0.95 };
@@ -120,7 +122,7 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> TrialRecord {
     };
     let processes = ["n1", "n2", "n3", "n4", "n5", "load"].map(|name| node(name, &mut random));
     let by_node = BTreeMap::from([("n1".to_string(), operations[0].response.clone())]);
-    let trial = Trial {
+    Trial {
         by_paxos: false,
         records: 0,
         removes: false,
@@ -148,8 +150,19 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> TrialRecord {
         violations: Vec::new(),
         visibility: Vec::new(),
         judged: Judged::default(),
-    };
-    trial.into()
+        values: BTreeMap::new(),
+        offered_per_s: Vec::new(),
+        attempts_per_s: Vec::new(),
+        start_ms: None,
+        read_seconds: Default::default(),
+        aliases: Default::default(),
+    }
+}
+
+/// A fault of the kind that its label names.
+pub(crate) fn fault(what: &str, node: &str, from_s: f64, to_s: f64) -> FaultWindow {
+    let kind = FaultKind::of_label(what, node);
+    FaultWindow { what: what.into(), node: node.into(), from_s, to_s, impact: None, kind }
 }
 
 fn operation(kind: &str) -> OperationResult {
@@ -205,7 +218,7 @@ fn measure(
 }
 
 /// The same trial with nothing acknowledged: every operation failed or is unknown.
-pub(crate) fn all_lost(mut trial: TrialRecord) -> TrialRecord {
+pub(crate) fn all_lost(mut trial: Trial) -> Trial {
     for operation in &mut trial.operations {
         let lost = operation.outcomes.acknowledged;
         operation.outcomes =
@@ -222,11 +235,11 @@ pub(crate) fn all_lost(mut trial: TrialRecord) -> TrialRecord {
 }
 
 /// Lets other programs take half of the CPU.
-pub(crate) fn disturb(trial: &mut TrialRecord) {
+pub(crate) fn disturb(trial: &mut Trial) {
     trial.machine = Some(MachineUse { others: 0.5, ..MachineUse::default() });
     trial.disturbed = trial.disturbances();
 }
 
-pub(crate) fn summary(run: RunRecord) -> Summary {
-    Summary::of("run".as_ref(), run, &Default::default())
+pub(crate) fn summary(run: Run) -> Summary {
+    Summary::new("run".as_ref(), run, &Default::default())
 }

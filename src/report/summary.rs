@@ -3,8 +3,8 @@
 use crate::metric::Metric;
 use crate::number;
 use crate::record::{
-    Admitted, Aliases, BACKEND_LABEL, OTHER_MESSAGES, Provenance, Run, RunRecord, SIMULATION,
-    Selection, Target, TrialRecord,
+    Admitted, Aliases, BACKEND_LABEL, OTHER_MESSAGES, Provenance, Run, SIMULATION, Selection,
+    Target, Trial,
 };
 use crate::tables::cell_tables::{
     FIRST_PERCENTILE, cost_table, is_missed, latency_table, percentiles,
@@ -12,15 +12,11 @@ use crate::tables::cell_tables::{
 use crate::tables::hosts::Hosts;
 use crate::tables::overview::{Overview, Presentation};
 use crate::tables::{fault_table, ledger, measure_tables, stores, violations};
-use crate::text::{Sheet, shell_word, visible, wrap};
+use crate::text::{shell_word, visible, wrap};
 use crate::tidy::cells::{self, Group, Names};
-use crate::verdict::{
-    self, ANY_RUN, Answer, Case, Explained, Question, Standings, resume, targets,
-};
-use serde::Serialize;
+use crate::verdict::{self, ANY_RUN, Answer, Question, resume, targets};
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::OnceLock;
 
 /// Columns of `summary.txt` and of a terminal whose width is not known.
 const WIDTH: usize = 120;
@@ -36,16 +32,7 @@ const NOTE_INDENT: usize = 11;
 /// What a run came to. Displays as text, 120 columns wide; [`Summary::text`] fits other widths.
 #[derive(Clone, Debug)]
 pub struct Summary {
-    run: RunRecord,
-    /// A copy of `run` for [`Summary::run`], made on demand.
-    released: OnceLock<Run>,
-    pub(crate) warnings: Vec<String>,
-    /// The parts of the answer's sentence.
-    pub(crate) headline: Vec<String>,
-    /// The result in each case, load or scenario, if the headline cannot give it.
-    pub(crate) table: Sheet,
-    pub(crate) cases: Vec<Case>,
-    standings: Standings,
+    run: Run,
     pub(crate) hosts: Hosts,
     pub(crate) presentation: Presentation,
     pub(crate) admitted: Admitted,
@@ -62,30 +49,6 @@ pub struct Summary {
     pub answer: Answer,
 }
 
-/// [`Summary::with`] for all that a run has recorded.
-pub fn summarise(dir: &std::path::Path, run: RunRecord, presentation: &Presentation) -> Summary {
-    Summary::of(dir, run, presentation)
-}
-
-/// [`Summary::run`] without a copy.
-pub fn record_of(summary: &Summary) -> &RunRecord {
-    summary.record()
-}
-
-/// The contents of `answer.json`: the answer with its table, and that of each case.
-pub fn answer_document(summary: &Summary) -> impl Serialize {
-    #[derive(Serialize)]
-    struct Document<'a> {
-        #[serde(flatten)]
-        answer: &'a Answer,
-        #[serde(skip_serializing_if = "Sheet::is_empty")]
-        table: &'a Sheet,
-        #[serde(skip_serializing_if = "<[_]>::is_empty")]
-        cases: &'a [Case],
-    }
-    Document { answer: &summary.answer, table: &summary.table, cases: &summary.cases }
-}
-
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let table = self.main_table(WIDTH);
@@ -96,20 +59,7 @@ impl fmt::Display for Summary {
 
 impl Summary {
     /// Judges a run that was read from `dir`. Writes nothing.
-    pub fn new(dir: &std::path::Path, run: Run) -> Self {
-        Self::with(dir, run, &Presentation::default())
-    }
-
-    /// The same with another selection of trials, or with intervals.
-    pub fn with(dir: &std::path::Path, run: Run, presentation: &Presentation) -> Self {
-        Self::of(dir, run.into(), presentation)
-    }
-
-    pub(crate) fn of(
-        dir: &std::path::Path,
-        mut run: RunRecord,
-        presentation: &Presentation,
-    ) -> Self {
+    pub fn new(dir: &std::path::Path, mut run: Run, presentation: &Presentation) -> Self {
         let finished = run.trials.iter().filter(|trial| !trial.cut).count();
         let admitted = presentation.selection.admit(&mut run);
         crate::tidy::sort(&mut run.trials);
@@ -117,8 +67,7 @@ impl Summary {
         let missed = targets::count_missed(&run.trials, &run.info);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();
-        let Explained { mut answer, headline, table, warnings, cases, standings } =
-            verdict::explain(&run);
+        let mut answer = verdict::answer(&run);
         if run.info.interrupted {
             answer.next = Some(format!("To continue: `{}`.", resume(&shell_word(dir))));
         }
@@ -127,12 +76,6 @@ impl Summary {
         let (hosts, dir) = (hosts.unwrap_or_default(), dir.to_path_buf());
         let mut summary = Self {
             run,
-            released: OnceLock::new(),
-            warnings,
-            headline,
-            table,
-            cases,
-            standings,
             hosts,
             presentation: *presentation,
             admitted,
@@ -148,10 +91,6 @@ impl Summary {
 
     /// The run that it sums up.
     pub fn run(&self) -> &Run {
-        self.released.get_or_init(|| self.run.clone().into())
-    }
-
-    pub(crate) fn record(&self) -> &RunRecord {
         &self.run
     }
 
@@ -180,11 +119,11 @@ impl Summary {
     /// Adds a warning before the others.
     pub(crate) fn warn(&mut self, warning: String) {
         self.answer.sure = format!("{warning} {}", self.answer.sure).trim_end().to_string();
-        self.warnings.insert(0, warning);
+        self.answer.warnings.insert(0, warning);
     }
 
     pub(crate) fn overview(&self) -> Overview<'_> {
-        Overview::new(&self.run, &self.standings).with(self.presentation)
+        Overview::new(&self.run, &self.answer.standings).with(self.presentation)
     }
 
     /// The advice, with the run's folder filled into its command.
@@ -196,7 +135,7 @@ impl Summary {
     /// A line for each of the first choices that are ruled out. `rest` says where the others are.
     pub(crate) fn first_ruled_out(&self, rest: &str) -> Vec<String> {
         // With cases, the table has the winners, and a line for each loser would bury it.
-        let most = if self.cases.is_empty() { RULED_OUT } else { 1 };
+        let most = if self.answer.cases.is_empty() { RULED_OUT } else { 1 };
         first(self.answer.ruled_out().iter().map(|it| format!("Ruled out: {it}.")), most, rest)
     }
 
@@ -222,22 +161,23 @@ impl Summary {
             expected.map(|it| format!("{it}.")),
         ];
         let mut text = format!("{}\n{}\n", self.heading(width), overview.text(width, false));
-        text.extend(self.headline.iter().map(|it| wrap(it, 0, 0, width)));
+        text.extend(self.answer.headline.iter().map(|it| wrap(it, 0, 0, width)));
         text += &self.table_text(width);
         text.extend(more.iter().flatten().take(2).map(|it| wrap(it, 0, 0, width)));
         let skipped =
             self.run.info.skipped.iter().map(|(store, why)| format!("Skipped {store}: {why}"));
-        let warnings = first(skipped.chain(self.warnings.iter().cloned()), WARNINGS, VERBOSE);
+        let warnings =
+            first(skipped.chain(self.answer.warnings.iter().cloned()), WARNINGS, VERBOSE);
         text.extend(warnings.iter().map(|it| wrap(&format!("warning: {it}"), 0, 2, width)));
         text
     }
 
     /// The table of the answer between blank lines, if there is one.
     fn table_text(&self, width: usize) -> String {
-        if self.table.is_empty() {
+        if self.answer.table.is_empty() {
             String::new()
         } else {
-            format!("\n{}\n", self.table.text(width))
+            format!("\n{}\n", self.answer.table.text(width))
         }
     }
 
@@ -261,7 +201,7 @@ impl Summary {
         let Answer { outcome, expected, invalid, .. } = &self.answer;
         let skipped = self.run.info.skipped.iter().map(|(store, why)| format!("{store}: {why}"));
         let expected = expected.iter().filter(|_| *outcome != verdict::Outcome::Passed);
-        let (result, targets) = self.headline.split_at(1);
+        let (result, targets) = self.answer.headline.split_at(1);
         [
             notes("question", [&self.run.info.question], width),
             notes("invalid", invalid, width),
@@ -270,7 +210,7 @@ impl Summary {
             notes("", targets, width),
             self.table_text(width),
             notes("targets", self.overview().legend(), width),
-            notes("warning", &self.warnings, width),
+            notes("warning", &self.answer.warnings, width),
             notes("ruled out", self.answer.ruled_out(), width),
             notes("effects", self.answer.effects_sentence(), width),
             notes("next", next, width),
@@ -451,7 +391,7 @@ impl Summary {
 
     /// How long the simulated trials measured, on their own clocks; empty where all were real.
     fn virtual_time(&self) -> String {
-        let simulated = |trial: &&TrialRecord| match trial.cell.labels.get(BACKEND_LABEL) {
+        let simulated = |trial: &&Trial| match trial.cell.labels.get(BACKEND_LABEL) {
             Some(backend) => backend == SIMULATION,
             None => self.run.info.backend == SIMULATION,
         };

@@ -68,7 +68,7 @@ impl Column {
     }
 
     /// A column that always stays, with a heading of any number of lines.
-    pub fn headed(heading: impl Into<String>, align: Align) -> Self {
+    pub(crate) fn headed(heading: impl Into<String>, align: Align) -> Self {
         Self { heading: heading.into(), align, dispensable: 0 }
     }
 }

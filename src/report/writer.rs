@@ -2,7 +2,7 @@
 
 use crate::error::ReportError;
 use crate::metric::Metric;
-use crate::record::{Measure, Provenance, RunInfo, RunRecord, StrategyFinding, Trial, TrialRecord};
+use crate::record::{Measure, Provenance, Run, RunInfo, StrategyFinding, Trial};
 use crate::render::render;
 use crate::store::reader::read_every_trial;
 use crate::store::{added, files, hlog, intervals, seal};
@@ -50,7 +50,7 @@ fn made_with(info: &RunInfo, spec: &[u8]) -> BTreeMap<String, String> {
 
 /// `results/<experiment>/<time>-<commit>`: where a run belongs. Sorted by name is sorted by time.
 /// [`RunWriter::create_in`] adds a number where two runs began in the same second.
-pub fn run_directory(results: &Path, info: &RunInfo) -> PathBuf {
+pub(crate) fn run_directory(results: &Path, info: &RunInfo) -> PathBuf {
     let keep = |text: &str| -> String {
         text.chars().filter(|c| c.is_ascii_alphanumeric() || *c == '-').collect()
     };
@@ -100,13 +100,8 @@ impl RunWriter {
     /// # Errors
     /// Also if the run is being written, or was made with something else. It is not touched then.
     pub fn reopen(dir: &Path, now: &RunInfo) -> Result<(Self, Vec<Trial>), ReportError> {
-        let (writer, trials) = Self::reopen_record(dir, now)?;
-        Ok((writer, trials.into_iter().map(|it| it.trial).collect()))
-    }
-
-    fn reopen_record(dir: &Path, now: &RunInfo) -> Result<(Self, Vec<TrialRecord>), ReportError> {
         let _lock = Lock::take(dir)?;
-        let RunRecord { info, mut trials, .. } = read_every_trial(dir)?;
+        let Run { info, mut trials, .. } = read_every_trial(dir)?;
         let spec = dir.join(files::SPEC);
         let spec = fs::read(&spec).map_err(ReportError::io("read", &spec))?;
         for (what, is) in made_with(now, &spec) {
@@ -121,7 +116,7 @@ impl RunWriter {
             fs::remove_dir_all(&path).map_err(ReportError::io("remove", &path))?;
         }
         let reopened_utc = Some(now.provenance.started_utc.clone());
-        Ok((Self { dir: dir.to_path_buf(), info: info.base, reopened_utc, _lock }, trials))
+        Ok((Self { dir: dir.to_path_buf(), info, reopened_utc, _lock }, trials))
     }
 
     /// The folder of the run.
@@ -145,10 +140,6 @@ impl RunWriter {
 
     /// Records a trial that has ended. It is on disk, whole, when this returns.
     pub fn add(&mut self, trial: &Trial) -> Result<(), ReportError> {
-        self.add_record(&trial.into())
-    }
-
-    fn add_record(&mut self, trial: &TrialRecord) -> Result<(), ReportError> {
         check(trial)?;
         let path = self.dir.join(files::TRIALS).join(&trial.id);
         if path.exists() {
@@ -160,8 +151,7 @@ impl RunWriter {
             files::write_json(&self.dir.join(files::RUN), &self.info)?;
         }
         let hidden = files::stage(&path)?;
-        let json = trial.to_json().map_err(|error| invalid(trial, &error.to_string()))?;
-        files::write_json(&hidden.join(files::TRIAL), &json)?;
+        files::write_json(&hidden.join(files::TRIAL), trial)?;
         write_histograms(&hidden, trial)?;
         added::write(&hidden, trial)?;
         let rates =
@@ -189,6 +179,30 @@ impl RunWriter {
         self.info.skipped.clone_from(skipped);
     }
 
+    /// Writes down which strategies are broken or lack a quality.
+    pub fn write_findings(&self, all: &[StrategyFinding]) -> Result<(), ReportError> {
+        if all.is_empty() {
+            Ok(())
+        } else {
+            files::write_json(&self.dir.join(files::STRATEGIES), &all)
+        }
+    }
+
+    /// Keeps a Python file with strategies. `name` has no folder.
+    pub fn write_python(&self, name: &str, text: &str) -> Result<(), ReportError> {
+        let folder = self.dir.join(files::PYTHON_FOLDER);
+        fs::create_dir_all(&folder).map_err(ReportError::io("create", &folder))?;
+        files::write_whole(&folder.join(name), text.as_bytes())
+    }
+
+    /// Gives a reopened run an experiment file with more trials, which it then lacks.
+    pub fn extend(&mut self, resolved_spec: &str) -> Result<(), ReportError> {
+        self.info.made_with = made_with(&self.info, resolved_spec.as_bytes());
+        self.info.interrupted = true;
+        files::write_whole(&self.dir.join(files::SPEC), resolved_spec.as_bytes())?;
+        files::write_json(&self.dir.join(files::RUN), &self.info)
+    }
+
     /// Ends the run and draws it. `interrupted`: it ended before its last trial.
     pub fn finish(mut self, interrupted: bool) -> Result<Summary, ReportError> {
         self.info.interrupted = interrupted;
@@ -196,43 +210,6 @@ impl RunWriter {
         seal::seal(&self.dir)?;
         render(&self.dir)
     }
-}
-
-/// [`RunWriter::add`] for a trial with the kinds of its faults.
-pub fn add_record(writer: &mut RunWriter, trial: &TrialRecord) -> Result<(), ReportError> {
-    writer.add_record(trial)
-}
-
-/// Writes down which strategies are broken or lack a quality.
-pub fn write_findings(writer: &RunWriter, all: &[StrategyFinding]) -> Result<(), ReportError> {
-    if all.is_empty() {
-        Ok(())
-    } else {
-        files::write_json(&writer.dir.join(files::STRATEGIES), &all)
-    }
-}
-
-/// Keeps a Python file with strategies. `name` has no folder.
-pub fn write_python(writer: &RunWriter, name: &str, text: &str) -> Result<(), ReportError> {
-    let folder = writer.dir.join(files::PYTHON_FOLDER);
-    fs::create_dir_all(&folder).map_err(ReportError::io("create", &folder))?;
-    files::write_whole(&folder.join(name), text.as_bytes())
-}
-
-/// [`RunWriter::reopen`] with all that the trials have recorded.
-pub fn reopen_record(
-    dir: &Path,
-    now: &RunInfo,
-) -> Result<(RunWriter, Vec<TrialRecord>), ReportError> {
-    RunWriter::reopen_record(dir, now)
-}
-
-/// Gives a reopened run an experiment file with more trials, which it then lacks.
-pub fn extend(writer: &mut RunWriter, resolved_spec: &str) -> Result<(), ReportError> {
-    writer.info.made_with = made_with(&writer.info, resolved_spec.as_bytes());
-    writer.info.interrupted = true;
-    files::write_whole(&writer.dir.join(files::SPEC), resolved_spec.as_bytes())?;
-    files::write_json(&writer.dir.join(files::RUN), &writer.info)
 }
 
 /// Creates `dir` or its first free numbered neighbour, which is then nobody else's.
@@ -254,7 +231,7 @@ fn claim(dir: &Path) -> Result<PathBuf, ReportError> {
     Ok(candidate)
 }
 
-fn write_histograms(dir: &Path, trial: &TrialRecord) -> Result<(), ReportError> {
+fn write_histograms(dir: &Path, trial: &Trial) -> Result<(), ReportError> {
     let kinds = || trial.operations.iter();
     let response = kinds().map(|o| (o.kind.as_str(), &o.response));
     let service = kinds().map(|o| (o.kind.as_str(), &o.service));
@@ -279,10 +256,7 @@ fn write_histograms(dir: &Path, trial: &TrialRecord) -> Result<(), ReportError> 
 }
 
 /// What the formats cannot carry is refused here, before a file is touched.
-fn check(trial: &TrialRecord) -> Result<(), ReportError> {
-    if ![0, trial.faults.len()].contains(&trial.fault_kinds.len()) {
-        return Err(invalid(trial, "it must have one kind for each fault"));
-    }
+fn check(trial: &Trial) -> Result<(), ReportError> {
     if !files::is_name(&trial.id) {
         return Err(invalid(trial, &format!("its id must be {}", files::NAME_LETTERS)));
     }

@@ -38,7 +38,7 @@ fn node_metrics_are_current() {
 
 #[test]
 fn experiment_metrics_are_current() {
-    let all = quorate_report::measure::QUANTITIES.iter();
+    let all = quorate_report::metric::recorded::QUANTITIES.iter();
     let rows = all.map(|it| [format!("`{}`", it.name), it.unit.to_string(), sentence(it.about)]);
     let intro = "Names for `measures.csv` and for an experiment's \
                  [objective and conditions](../testbed/answers.md#rank-the-choices). Most need \

@@ -10,8 +10,7 @@ use quorate_laboratory::error::Error;
 use quorate_laboratory::internal::{self, Experiment, Plan, plan_experiment, read_experiment};
 use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
-use quorate_report::internal::{RunRecord, answer_document, read_record};
-use quorate_report::trial::Trial;
+use quorate_report::record::{Run, Trial};
 use quorate_report::{Presentation, Selection, Summary, read, render_with};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -120,7 +119,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         true => print_json(&serde_json::json!({
             "dir": summary.dir,
             "question": plan.spec.question,
-            "answer": answer_document(&summary),
+            "answer": summary.answer,
         }))?,
         false => runs::show(&summary, args.verbose)?,
     }
@@ -129,7 +128,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
 
 /// The setting that adds repeats to a saved run.
 fn with_more_repeats(dir: &Path, count: u32) -> anyhow::Result<String> {
-    let RunRecord { info, mut design, .. } = read_record(dir)?;
+    let Run { info, mut design, .. } = read(dir)?;
     let name = dir.display();
     ensure!(!info.interrupted, "{name} was interrupted; finish it with --resume alone first");
     ensure!(

@@ -10,14 +10,10 @@ use quorate_laboratory::internal::{plan_experiment, read_experiment};
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::run::Options;
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
-use quorate_report::Presentation;
-use quorate_report::answer::{Answer, Outcome};
-use quorate_report::compare::Difference;
-use quorate_report::internal::{
-    PROGRAM_HASH, RunRecord, TrialRecord, difference_of, failed_conditions, other_code,
-    read_record, record_of, summarise,
-};
-use quorate_report::trial::SIMULATION;
+use quorate_report::compare::{Difference, difference, other_code};
+use quorate_report::record::{PROGRAM_HASH, Run, SIMULATION, Trial};
+use quorate_report::verdict::{Answer, Outcome, failed_conditions};
+use quorate_report::{Presentation, Summary, read};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -47,7 +43,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let has_others = dir != args.run && folders.filter(|it| it.path().is_dir()).count() > 1;
     let (all, newest) = (args.run.display(), dir.display());
     anyhow::ensure!(!has_others, "{all} has several runs; allowed: one of them, such as {newest}");
-    let before = read_record(&dir)?;
+    let before = read(&dir)?;
     let cut = "this run was interrupted; finish it with `quorate experiment --resume`";
     anyhow::ensure!(!before.info.interrupted, "{}: {cut}", dir.display());
     let source = Source::read(&dir.join("spec.yaml"))?;
@@ -57,15 +53,15 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Some((summary, code)) = perform(&plan.with_seeds_of(&before), &options)? else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));
     };
-    if record_of(&summary).info.interrupted {
+    if summary.run().info.interrupted {
         say(format!("quorate: nothing was compared; the new run is {}", summary.dir.display()));
         return Ok(code);
     }
     // Both from their files, since JSON may change the last digit of a number.
-    let after = read_record(&summary.dir)?;
-    let found = difference_of(&before, &after, &[]).map_err(|message| anyhow!(message))?;
+    let after = read(&summary.dir)?;
+    let found = difference(&before, &after, &[]).map_err(|message| anyhow!(message))?;
     let width = text::terminal_width().unwrap_or(120).max(80);
-    let earlier = summarise(&dir, before.clone(), &Presentation::default()).answer;
+    let earlier = Summary::new(&dir, before.clone(), &Presentation::default()).answer;
     let is_simulated = before.info.backend == SIMULATION;
     let (code, verdict) = match is_simulated {
         true => in_simulation(&before, &after),
@@ -83,10 +79,10 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::from(code))
 }
 
-fn in_simulation(before: &RunRecord, after: &RunRecord) -> (u8, String) {
+fn in_simulation(before: &Run, after: &Run) -> (u8, String) {
     let (old, new) = (&before.trials, &after.trials);
     let [was, is] = [before, after].map(|it| it.info.made_with.get(PROGRAM_HASH));
-    let is_same = |(a, b): (&TrialRecord, &TrialRecord)| {
+    let is_same = |(a, b): (&Trial, &Trial)| {
         // A later build may record more.
         (&a.operations, &a.measures, &a.faults) == (&b.operations, &b.measures, &b.faults)
             && a.values.iter().all(|(name, value)| b.values.get(name) == Some(value))
@@ -102,7 +98,7 @@ fn in_simulation(before: &RunRecord, after: &RunRecord) -> (u8, String) {
 }
 
 /// No two runs on processes have the same figures.
-fn on_processes(found: &Difference, runs: [(&Answer, &RunRecord); 2]) -> (u8, String) {
+fn on_processes(found: &Difference, runs: [(&Answer, &Run); 2]) -> (u8, String) {
     let [before, after] = runs.map(|(it, run)| {
         let best = it.choices.first().filter(|_| it.outcome == Outcome::Best);
         let has_failed = matches!(it.outcome, Outcome::NotAsExpected | Outcome::NoneMeets);

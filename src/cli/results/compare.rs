@@ -4,12 +4,11 @@
 use super::runs::NO_VERDICT;
 use crate::cli::output::{COULD_NOT_RUN, FAILED, print_result, say, text};
 use anyhow::anyhow;
-use quorate_report::Selection;
-use quorate_report::compare::{Difference, Guard};
-use quorate_report::internal::{
-    Split, admit, difference_of, difference_within, is_compared, note_settings, read_record,
-    read_spec,
+use quorate_report::compare::{
+    Difference, Guard, Split, difference, difference_within, note_settings,
 };
+use quorate_report::store::read_spec;
+use quorate_report::{Selection, read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -55,8 +54,8 @@ impl Args {
 
     fn within_run(&self) -> anyhow::Result<Difference> {
         let dir = super::runs::newest(&self.run);
-        let mut run = read_record(&dir)?;
-        let admitted = admit(Selection::of(self.all_trials), &mut run);
+        let mut run = read(&dir)?;
+        let admitted = Selection::of(self.all_trials).apply(&mut run);
         let [axis, before, after] = [&self.axis, &self.before, &self.after].map(Clone::clone);
         let split = Split { axis, before, after };
         let mut found = difference_within(&run, &read_spec(&dir)?, &split, &self.guards()?)
@@ -72,12 +71,12 @@ impl Args {
             let both = later.display();
             return Err(anyhow!("both are the run {both}; allowed: the folders of two runs"));
         }
-        let (mut before, mut after) = (read_record(&earlier)?, read_record(&later)?);
+        let (mut before, mut after) = (read(&earlier)?, read(&later)?);
         let admitted = [("earlier", &mut before), ("later", &mut after)].map(|(name, run)| {
-            Some(format!("the {name} run: {}", admit(Selection::of(self.all_trials), run)?))
+            Some(format!("the {name} run: {}", Selection::of(self.all_trials).apply(run)?))
         });
         let mut found =
-            difference_of(&before, &after, &self.guards()?).map_err(|message| anyhow!(message))?;
+            difference(&before, &after, &self.guards()?).map_err(|message| anyhow!(message))?;
         note_settings(&mut found, [&earlier, &later])?;
         found.notes.splice(0..0, admitted.into_iter().flatten());
         Ok(found)
@@ -101,7 +100,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     }
     Ok(ExitCode::from(match verdicts.iter().any(Result::is_err) {
         _ if verdicts.contains(&Ok(true)) => FAILED,
-        true if args.later.is_none() && guards.iter().all(|it| is_compared(it, &found)) => {
+        true if args.later.is_none() && guards.iter().all(|it| it.is_compared(&found)) => {
             NO_VERDICT
         }
         true => COULD_NOT_RUN,

@@ -6,8 +6,8 @@ use crate::cli::output::{print, say};
 use quorate_laboratory::error::SpecError;
 use quorate_laboratory::internal::{plan_experiment, read_experiment};
 use quorate_laboratory::parse::Source;
-use quorate_report::internal::{Design, read_record, summarise};
-use quorate_report::{self as report, Presentation, ReportError, Selection};
+use quorate_report::record::Design;
+use quorate_report::{self as report, Presentation, ReportError, Selection, Summary, read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -74,7 +74,7 @@ fn ask(
     shown: &Presentation,
     consent: &Consent,
 ) -> anyhow::Result<ExitCode> {
-    let mut run = read_record(dir)?;
+    let mut run = read(dir)?;
     anyhow::ensure!(
         !run.info.searched || answer.is_none(),
         "this run searched rates for its own `answer`; a different objective needs a new run"
@@ -103,7 +103,7 @@ fn ask(
     if let Some(answer) = answer {
         (run.info.question, run.info.answer, run.info.expect) = (answer, plan.spec.answer, None);
     }
-    let summary = summarise(dir, run, shown);
+    let summary = Summary::new(dir, run, shown);
     print(format!("{}\n{}", summary.answer_text(width()), summary.main_table(width())))?;
     summary.plot_command().into_iter().for_each(|it| say(format!("To draw it: {it}")));
     let is_wrong = summary.answer.invalid.is_some();

@@ -3,8 +3,8 @@
 use crate::cli::output::{FAILED, print, text};
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
 use quorate_report::Summary;
-use quorate_report::answer::Outcome;
 use quorate_report::listing::{self, Listed};
+use quorate_report::verdict::Outcome;
 use std::path::{Path, PathBuf};
 
 /// The newest run in the folder of an experiment. Any other folder is itself.

@@ -4,7 +4,7 @@ use crate::cli::output::text::{TextTable, width, wrap};
 use crate::cli::output::{print, print_json, say};
 use crate::cli::program::breaches;
 use anyhow::Context;
-use quorate_report::amplification::{Line, Point, draw, write_csv};
+use quorate_report::plot::amplification_data::{Line, Point, draw, write_csv};
 use quorate_schema::yaml;
 use quorate_simulator::compaction_model::{
     self, Distribution, MEMTABLE_OVERHEAD_BYTES, Machine, Outcome, Reads, Sample, Workload,

@@ -97,6 +97,7 @@ impl BlockCache {
         self.blocks.as_ref().map_or(0, |blocks| blocks.weight())
     }
 
+    #[cfg(test)]
     pub(crate) fn capacity_bytes(&self) -> u64 {
         self.blocks.as_ref().map_or(0, |blocks| blocks.capacity())
     }

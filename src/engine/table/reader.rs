@@ -291,6 +291,7 @@ impl Table {
     ///
     /// # Errors
     /// `Corrupt`, where a block's entries are malformed although its checksum is right.
+    #[cfg(test)]
     pub(crate) fn get_cached(
         &self,
         key: &[u8],

@@ -366,6 +366,7 @@ impl Log {
     }
 
     /// How many bytes a replay would have to read if all changes up to `sequence` were in SSTables.
+    #[cfg(test)]
     pub(crate) fn bytes_since(&self, sequence: u64) -> u64 {
         let segments = self.segments().into_iter();
         segments.filter(|segment| segment.last_sequence > sequence).map(|s| s.bytes).sum()

@@ -4,16 +4,15 @@ use crate::generator::groups::{Counts, FanOut, GroupResult};
 use crate::plan::group_metrics::OfGroup;
 use crate::settings::spec::Load;
 use quorate_checks::latencies::add;
-use quorate_report::internal::recorded::{
+use quorate_report::metric::percentile_with_failures;
+use quorate_report::metric::recorded::{
     ATTEMPTS_PER_OPERATION, ATTEMPTS_PER_S, TAIL_READS_SHARE, THINKING_SHARE, TIMED_OUT_SHARE,
 };
-use quorate_report::internal::{TrialRecord, Value, percentile_with_failures};
-use quorate_report::measure::Measure;
-use quorate_report::trial::{Latencies, Mode, OperationResult, latencies};
+use quorate_report::record::{Latencies, Measure, Mode, OperationResult, Trial, Value, latencies};
 use quorate_workloads::Kind;
 
 /// Adds them to a trial. `groups` is empty if its clients do none of this.
-pub fn add_to(trial: &mut TrialRecord, settings: &Load, groups: &[GroupResult]) {
+pub fn add_to(trial: &mut Trial, settings: &Load, groups: &[GroupResult]) {
     let sum = |of: fn(&Counts) -> u64| groups.iter().map(|it| of(&it.counts)).sum::<u64>();
     let (attempts, measured_s) = (sum(|it| it.attempts), trial.measured_s);
     if attempts == 0 || measured_s <= 0.0 {

@@ -8,9 +8,7 @@ use crate::generator::LoadResult;
 use crate::generator::groups::GroupResult;
 use crate::injection::window::Window;
 use crate::plan::Planned;
-use quorate_report::internal::{TrialRecord, Value};
-use quorate_report::measure::Measure;
-use quorate_report::trial::{MachineUse, Mode, ProcessUse, Trial};
+use quorate_report::record::{MachineUse, Measure, Mode, ProcessUse, Trial, Value};
 use std::collections::BTreeMap;
 
 /// What was observed during the measured phase, besides the load.
@@ -37,16 +35,15 @@ pub fn conclude(
     measure_s: f64,
     mut measured: LoadResult,
     mut seen: Observations,
-) -> TrialRecord {
+) -> Trial {
     let judgement = judge(planned, &mut measured, &seen.delays, &seen.faults);
     let LoadResult { measured_s, operations, by_node, series, schedule, ended, .. } = measured;
     let mut ranges = KeyRanges::new(planned);
-    let (mut faults, kinds): (Vec<_>, _) =
-        seen.faults.into_iter().map(|it| (it.shown, it.kind)).unzip();
+    let mut faults = Vec::from_iter(seen.faults.into_iter().map(|it| it.shown));
     impact::judge(&mut faults, ended, |it| ranges.number(it), &judgement.broken, measured_s);
     seen.measures.extend(judgement.measures);
     seen.measures.extend(placement::measures(planned, measure_s));
-    let trial = Trial {
+    let mut trial = Trial {
         by_paxos: planned.is_by_paxos(),
         sloppy: planned.cluster.replication.sloppy,
         by_clocks: planned.is_by_clocks(),
@@ -74,11 +71,15 @@ pub fn conclude(
         violations: judgement.violations,
         visibility: judgement.visibility,
         judged: judgement.judged,
+        values: seen.values,
+        offered_per_s: Vec::new(),
+        attempts_per_s: Vec::new(),
+        start_ms: Some(seen.start_ms),
+        read_seconds: Default::default(),
+        aliases: Default::default(),
     };
-    let mut record = TrialRecord::new(trial, kinds);
-    (record.start_ms, record.values) = (Some(seen.start_ms), seen.values);
-    clients::add_to(&mut record, &planned.load, &seen.groups);
-    record
+    clients::add_to(&mut trial, &planned.load, &seen.groups);
+    trial
 }
 
 /// Operations drawn to measure the skew; enough for 100,000 keys (20 each).

@@ -4,7 +4,8 @@ use crate::injection::window::windows;
 use crate::plan::Planned;
 use crate::settings::faults::Fault;
 use crate::settings::spec::MeasureKind;
-use quorate_report::measure::{CONVERGENCE_TIME_S, Measure};
+use quorate_report::metric::recorded::CONVERGENCE_TIME_S;
+use quorate_report::record::Measure;
 use quorate_strategies::handoff::Kept;
 
 const POLL_S: f64 = 0.1;

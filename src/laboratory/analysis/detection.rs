@@ -6,10 +6,10 @@
 
 use super::closed_form;
 use crate::plan::Planned;
-use quorate_report::internal::recorded::DETECTED_BY_FIRST_S;
-use quorate_report::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKEN_OBSERVERS, Measure, UNDETECTED_DEATHS,
+use quorate_report::metric::recorded::{
+    DETECTED_BY_ALL_S, DETECTED_BY_FIRST_S, DETECTION_TIME_S, MISTAKEN_OBSERVERS, UNDETECTED_DEATHS,
 };
+use quorate_report::record::Measure;
 use quorate_simulator::Event;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,11 +3,11 @@
 use super::detection::DetectionResults;
 use crate::plan::{Planned, roles};
 use crate::settings::faults::Fault;
-use quorate_report::internal::recorded::HEALTHY_PEER_MISTAKES;
-use quorate_report::measure::{
-    DETECTED_BY_ALL_S, LASTING_MISTAKES, MISTAKE_DURATION_S, MISTAKES_PER_PEER_HOUR, Measure,
-    UNENDED_MISTAKES,
+use quorate_report::metric::recorded::{
+    DETECTED_BY_ALL_S, HEALTHY_PEER_MISTAKES, LASTING_MISTAKES, MISTAKE_DURATION_S,
+    MISTAKES_PER_PEER_HOUR, UNENDED_MISTAKES,
 };
+use quorate_report::record::Measure;
 
 const US_PER_HOUR: f64 = 3.6e9;
 

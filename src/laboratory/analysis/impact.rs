@@ -5,9 +5,7 @@
 
 use super::judge::Broken;
 use crate::generator::completed::{Completed, Ended};
-use quorate_report::answer::STALL_US;
-use quorate_report::internal::CALM_S;
-use quorate_report::trial::{FaultWindow, Impact, Stage};
+use quorate_report::record::{CALM_S, FaultWindow, Impact, STALL_US, Stage};
 
 /// A recovery is judged in intervals. The shortest ones have this length.
 const INTERVAL_S: f64 = 0.1;
@@ -326,10 +324,12 @@ fn longest(outages: &[(f64, f64)], [own_s, from_s, to_s, measured_s]: [f64; 4]) 
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
+    use quorate_report::record::{FaultKind, FaultName};
 
     fn window(from_s: f64, to_s: f64) -> FaultWindow {
         let (what, node) = ("kill".to_string(), "n1".to_string());
-        FaultWindow { what, node, from_s, to_s, impact: None }
+        let kind = FaultKind::new(FaultName::Kill);
+        FaultWindow { what, node, from_s, to_s, impact: None, kind }
     }
 
     /// 1,000 operations each second, of 1 ms, for five records. `change` says what a fault makes of

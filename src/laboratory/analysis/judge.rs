@@ -21,12 +21,12 @@ use quorate_checks::staleness::{Reads, Stale};
 use quorate_checks::{
     Action, CHECKS, History, LOADER, Names, Operation, Outcome, Settings, staleness, visibility,
 };
-use quorate_report::history::pack;
-use quorate_report::measure::{
-    DIVERGED_KEYS, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES, Measure, PROMISES,
-    STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
+use quorate_report::metric::recorded::{
+    DIVERGED_KEYS, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES, PROMISES, STALE_READ_AGE_MS,
+    STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
-use quorate_report::trial::{Example, Judged, Ledger, Violation, Visibility};
+use quorate_report::record::{Example, Judged, Ledger, Measure, Violation, Visibility};
+use quorate_report::store::history::pack;
 use quorate_workloads::Kind;
 use rayon::iter::ParallelIterator;
 use std::collections::{BTreeMap, BTreeSet};

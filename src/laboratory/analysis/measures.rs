@@ -6,12 +6,13 @@ use crate::generator::LoadResult;
 use crate::injection::window::Window;
 use crate::plan::Planned;
 use crate::settings::spec::MeasureKind;
-use quorate_report::measure::{
+use quorate_report::metric::recorded::{
     BYTES_PER_OPERATION, COMPARISON_BYTES, DIFFERING_KEYS, FALSE_POSITIVE_SHARE,
-    MESSAGES_PER_OPERATION, MOVING_TIME_S, Measure, READ_AMPLIFICATION, REPAIRED_RECORDS,
+    MESSAGES_PER_OPERATION, MOVING_TIME_S, READ_AMPLIFICATION, REPAIRED_RECORDS,
     REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION, STREAMED_MIB, UNENDED_MOVES,
     WRITE_AMPLIFICATION, WRITE_STALLS_MS,
 };
+use quorate_report::record::Measure;
 use std::collections::BTreeMap;
 
 /// What was seen of a trial while it ran.
@@ -161,7 +162,7 @@ mod tests {
     use super::*;
 
     use crate::settings::parse::Source;
-    use quorate_report::measure::{
+    use quorate_report::metric::recorded::{
         LASTING_MISTAKES, MISTAKEN_OBSERVERS, UNDETECTED_DEATHS, UNENDED_MISTAKES,
     };
 

@@ -4,8 +4,7 @@ use super::detection::DetectionResults;
 use crate::injection::conditions::{is_silenced, unheard};
 use crate::injection::window::Window;
 use crate::settings::faults::Fault;
-use quorate_report::internal::FaultEffect;
-use quorate_report::trial::Impact;
+use quorate_report::record::{FaultEffect, Impact};
 use quorate_strategies::NodeId;
 use std::ops::Range;
 

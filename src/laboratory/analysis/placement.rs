@@ -6,8 +6,10 @@ use crate::plan::planned::reports_balance;
 use crate::plan::{Planned, roles, splits};
 use crate::settings::faults::Fault;
 use quorate_api::placement::PlacementState;
-use quorate_report::internal::recorded::LOSS_CHANCE;
-use quorate_report::measure::{BALANCE, MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS, Measure};
+use quorate_report::metric::recorded::{
+    BALANCE, LOSS_CHANCE, MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS,
+};
+use quorate_report::record::Measure;
 use quorate_strategies::partitioning::{Partitioner, Placement, TokenRange};
 use quorate_strategies::{NodeId, Topology};
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,11 +5,12 @@ use super::detection_measures::detection;
 use crate::generator::LoadResult;
 use crate::plan::Planned;
 use crate::settings::spec::MeasureKind;
-use quorate_report::internal::recorded::DETECTOR_MESSAGES_PER_NODE_S;
-use quorate_report::measure::{
-    BYTES_PER_NODE_S, BYTES_PER_OPERATION, MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION,
-    Measure, REQUEST_MESSAGES_PER_OPERATION, ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS,
+use quorate_report::metric::recorded::{
+    BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTOR_MESSAGES_PER_NODE_S,
+    MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, REQUEST_MESSAGES_PER_OPERATION,
+    ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS,
 };
+use quorate_report::record::Measure;
 use quorate_simulator::SimStats;
 
 /// What was measured of a trial besides its operations.

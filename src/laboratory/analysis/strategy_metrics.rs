@@ -3,7 +3,7 @@
 use crate::plan::Planned;
 use crate::plan::strategies::metric_name;
 use crate::settings::spec::Backend;
-use quorate_report::internal::Value;
+use quorate_report::record::Value;
 use quorate_strategies::Metric;
 use quorate_strategies::internal::{AnyChoice, PYTHON_TIME, Tally};
 use std::collections::BTreeMap;

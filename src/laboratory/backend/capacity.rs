@@ -7,7 +7,7 @@ use crate::plan::{Plan, Planned};
 use crate::settings::spec::Backend;
 use crate::stores::cassandra::NAME;
 use quorate_config::EngineConfig;
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use std::path::Path;
 
 /// Values are random text over 64 characters, so compression leaves about this much.

@@ -6,9 +6,8 @@ use crate::plan::{Plan, Planned};
 use crate::settings::centers::Links;
 use crate::settings::spec::{Backend, Phases};
 use crate::stores::cassandra;
-use quorate_report::internal::Search;
-use quorate_report::search;
-use quorate_report::trial::Mode;
+use quorate_report::record::{Mode, Search};
+use quorate_report::verdict::search;
 use std::time::Duration;
 
 /// Records that are loaded in a second.

@@ -28,9 +28,8 @@ use crate::common::interrupt::Interrupt;
 use crate::common::progress::{Progress, summary_line};
 use crate::plan::{Plan, Planned};
 use quorate_report::RunWriter;
-use quorate_report::hosts::HostUse;
-use quorate_report::internal::TrialRecord;
-use quorate_report::trial::Trial;
+use quorate_report::record::Trial;
+use quorate_report::store::hosts::HostUse;
 use quorate_strategies::internal::Breach;
 use std::path::Path;
 use std::sync::Arc;
@@ -73,7 +72,7 @@ pub trait Work {
     fn begin(&self);
 
     /// Records the result of the next trial, and goes past it.
-    fn keep(&mut self, trial: &TrialRecord, hosts: &[HostUse]) -> Result<(), Error>;
+    fn keep(&mut self, trial: &Trial, hosts: &[HostUse]) -> Result<(), Error>;
 
     /// Goes past the next trial, whose store is missing.
     ///

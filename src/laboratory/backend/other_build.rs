@@ -13,9 +13,8 @@ use crate::common::progress::Progress;
 use crate::plan::Planned;
 use crate::plan::other_build::OtherBuild;
 use crate::settings::spec::{Experiment, Phases};
-use quorate_report::RunWriter;
-use quorate_report::internal::{RunRecord, TrialRecord, read_record};
-use quorate_report::trial::Provenance;
+use quorate_report::record::{Provenance, Run, Trial};
+use quorate_report::{RunWriter, read};
 use quorate_workloads::Workload;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
@@ -80,7 +79,7 @@ impl Left {
             let node = file.trim_end_matches(".log").rsplit('-').next().unwrap_or_default();
             rename(&log.path(), &writer.log_path(&id, node))?;
         }
-        for name in quorate_report::intervals::FILES.into_iter().chain([
+        for name in quorate_report::store::intervals::FILES.into_iter().chain([
             "by_node_intervals.hlog",
             "by_group_intervals.hlog",
             "due_intervals.hlog",
@@ -129,7 +128,7 @@ pub fn run(
     keep_data: bool,
     progress: &Progress,
     interrupt: &Interrupt,
-) -> Result<Option<(TrialRecord, Left)>, Error> {
+) -> Result<Option<(Trial, Left)>, Error> {
     let file = write(dir, &build.spec_of(planned))?;
     let (results, log) = (dir.join("results"), dir.join("said.log"));
     let mut child = start(build, &file, &results, &log, keep_data)?;
@@ -149,7 +148,7 @@ pub fn run(
         let said = fs::read_to_string(&log).unwrap_or_default();
         return if interrupt.is_set() { Ok(None) } else { Err(refused(build, &said)) };
     };
-    let RunRecord { info, mut trials, .. } = read_record(&run).map_err(|error| {
+    let Run { info, mut trials, .. } = read(&run).map_err(|error| {
         refused(build, &format!("{error}\nthe newest of the builds can read what all others left"))
     })?;
     // One was planned, and a run without a trial is not read.
@@ -157,7 +156,7 @@ pub fn run(
     trial.disturbed = trial.disturbances();
     (trial.id, trial.cell) = (id.to_string(), planned.cell.clone());
     let (name, scratch) = (build.name.clone(), dir.to_path_buf());
-    let left = Left { id: id.to_string(), name, provenance: info.base.provenance, run, scratch };
+    let left = Left { id: id.to_string(), name, provenance: info.provenance, run, scratch };
     Ok(Some((trial, left)))
 }
 

@@ -9,7 +9,7 @@ use crate::plan::Planned;
 use crate::settings::faults::Fault;
 use crate::settings::spec::{MeasureKind, Phases};
 use quorate_checks::Operation;
-use quorate_report::internal::TrialRecord;
+use quorate_report::record::Trial;
 use std::time::Duration;
 
 /// A running cluster with its records loaded. Each method fails with [`Error::Interrupted`] if the
@@ -40,7 +40,7 @@ pub fn run<B: Testbed>(
     (id, planned): (&str, &Planned),
     phases: Phases,
     faults: &[Fault],
-) -> Result<TrialRecord, Error> {
+) -> Result<Trial, Error> {
     backend.idle(Duration::from_secs_f64(phases.settle_s))?;
     let steps = fine_steps(faults, phases.measure_s, planned.seed);
     let load = backend.warm_up(steps.iter().map(|step| step.at_s).collect())?;

@@ -7,9 +7,9 @@
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use parking_lot::Mutex;
-use quorate_report::internal::measure_in_words;
+use quorate_report::metric::measure_in_words;
+use quorate_report::record::{Mode, Trial};
 use quorate_report::text::visible;
-use quorate_report::trial::{Mode, Trial};
 use std::io::{IsTerminal, Write};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -157,7 +157,8 @@ mod tests {
 
     #[test]
     fn a_measure_is_in_the_words_of_the_report() {
-        use quorate_report::measure::{Quantity, STALE_READS_SHARE};
+        use quorate_report::metric::recorded::STALE_READS_SHARE;
+        use quorate_report::record::Quantity;
         assert_eq!(measure_in_words(&STALE_READS_SHARE.of(0.1029, 9)), "stale reads 10 %");
         let own = Quantity { name: "strategy_delay", unit: "ms", about: "" };
         assert_eq!(measure_in_words(&own.of(490.4532, 9)), "strategy delay 490 ms");

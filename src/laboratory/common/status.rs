@@ -1,6 +1,6 @@
 //! Status lines: the rate, the p99 and the errors since the previous line.
 
-use quorate_report::trial::Interval;
+use quorate_report::record::Interval;
 
 /// Unless the experiment sets an interval. Short trials then print no line.
 const EVERY_S: f64 = 30.0;

@@ -91,7 +91,7 @@ use self::pacer::Pacer;
 use crate::settings::spec::{Levels, RouteSpec};
 use quorate_api::Level;
 use quorate_config::Replication;
-use quorate_report::trial::Interval;
+use quorate_report::record::Interval;
 use quorate_schema::OutOfRange;
 use quorate_strategies::NodeId;
 use quorate_workloads::{Arrival, Schedule, Shape, Workload};

@@ -2,7 +2,7 @@
 
 use super::in_flight::InFlight;
 use super::{CATCH_UP, PACE};
-use quorate_report::trial::{Latencies, latencies};
+use quorate_report::record::{Latencies, latencies};
 use quorate_workloads::Schedule;
 use std::sync::Arc;
 use std::time::Duration;

@@ -3,7 +3,7 @@
 use super::{CATCH_UP, OfferedLoad, Parameters, Tokens};
 use crate::plan::Planned;
 use crate::settings::spec::{Arrivals, Phases};
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use quorate_strategies::NodeId;
 use quorate_workloads::Arrival;
 use std::time::Duration;

@@ -1,8 +1,9 @@
 //! What reads return: siblings, and bytes of metadata and of values.
 
-use quorate_report::measure::{
-    METADATA_BYTES, Measure, RECORDS_PER_SCAN, SIBLINGS_PER_READ, VALUE_BYTES,
+use quorate_report::metric::recorded::{
+    METADATA_BYTES, RECORDS_PER_SCAN, SIBLINGS_PER_READ, VALUE_BYTES,
 };
+use quorate_report::record::Measure;
 use quorate_strategies::conflict::Answer;
 
 /// Totals over the reads that found a value.

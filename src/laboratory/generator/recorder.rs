@@ -10,11 +10,9 @@ use super::{LATE_US, backlog};
 use quorate_api::Failure;
 use quorate_checks::Operation;
 use quorate_checks::latencies::{add, drain};
-use quorate_report::answer::STALL_US;
-use quorate_report::internal::{DueRecorder, NodeRecorder};
-use quorate_report::intervals::{IntervalRecorder, SecondHistograms};
-use quorate_report::trial::{
-    Interval, Latencies, OTHER_MESSAGES, OperationResult, Outcomes, ScheduleLag, latencies,
+use quorate_report::record::{
+    DueRecorder, Interval, IntervalRecorder, Latencies, NodeRecorder, OTHER_MESSAGES,
+    OperationResult, Outcomes, STALL_US, ScheduleLag, SecondHistograms, latencies,
 };
 use quorate_strategies::NodeId;
 use quorate_workloads::Kind;

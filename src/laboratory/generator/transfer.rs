@@ -2,7 +2,7 @@
 //! beside their JSON, so the types' own serialisation leaves those out.
 
 use quorate_checks::{Action, Operation, Outcome, Suffix, Value, Version};
-use quorate_report::trial::{Latencies, OperationResult, ScheduleLag, latencies};
+use quorate_report::record::{Latencies, OperationResult, ScheduleLag, latencies};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;

@@ -3,16 +3,14 @@
 use super::schedule::Step;
 use crate::settings::faults::Fault;
 use crate::settings::faults::node::Node;
-use quorate_report::internal::{FaultEffect, FaultKind};
-use quorate_report::trial::FaultWindow;
+use quorate_report::record::{FaultEffect, FaultWindow};
 use std::ops::Deref;
 
-/// It dereferences to what the report shows. Those labels decide nothing.
+/// It dereferences to what the trial records. The labels in that decide nothing.
 #[derive(Clone, Debug)]
 pub struct Window {
     /// The place of its fault in the list of faults.
     pub fault: usize,
-    pub kind: FaultKind,
     /// The first node that its fault names.
     pub hit: Option<Node>,
     pub shown: FaultWindow,
@@ -35,9 +33,9 @@ impl Window {
         if let earlier @ 1.. = faults[..place].iter().filter(is_alike).count() {
             node = format!("{node} #{}", earlier + 1);
         }
-        let shown = FaultWindow { what, node, from_s, to_s, impact: None };
+        let shown = FaultWindow { what, node, from_s, to_s, impact: None, kind: fault.recorded() };
         let hit = fault.nodes().first().map(|it| it.1);
-        Window { fault: place, kind: fault.recorded(), hit, shown }
+        Window { fault: place, hit, shown }
     }
 
     pub fn has(&self, effect: FaultEffect) -> bool {
@@ -51,7 +49,7 @@ impl Window {
 
     /// A change of the members has outlasted its trial.
     pub fn note_unfinished(&mut self) {
-        self.kind.effects.insert(FaultEffect::Unfinished);
+        self.shown.kind.effects.insert(FaultEffect::Unfinished);
         self.shown.node.push_str(FaultWindow::NOT_ENDED);
     }
 }
@@ -75,7 +73,7 @@ pub fn note_kills(windows: &mut [Window], restarts: &[Step]) {
         if let Some(window) =
             windows.iter_mut().filter(is_its).find(|it| it.to_s >= step.at_s - 1e-6)
         {
-            window.kind.effects.insert(FaultEffect::Kills);
+            window.shown.kind.effects.insert(FaultEffect::Kills);
             window.shown.what.insert_str(0, "kill after ");
         }
     }
@@ -85,6 +83,7 @@ pub fn note_kills(windows: &mut [Window], restarts: &[Step]) {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
+    use quorate_report::record::FaultKind;
 
     /// Otherwise a result of an earlier release would be judged differently from a new one.
     #[test]
@@ -105,7 +104,12 @@ mod tests {
         assert_eq!(all.len(), faults.len());
         assert_eq!([&all[0].what, &all[2].what], ["kill after stop", "stop"]);
         for window in &all {
-            assert_eq!(window.kind, FaultKind::of_label(window), "{}", window.what);
+            assert_eq!(
+                window.kind,
+                FaultKind::of_label(&window.what, &window.node),
+                "{}",
+                window.what
+            );
         }
     }
 }

@@ -5,7 +5,9 @@ use super::Planned;
 use crate::common::error::SpecError;
 use crate::settings::parse::Source;
 use crate::settings::spec::{Backend, Experiment};
-use quorate_report::internal::{Goal, Search, split_cases};
+use quorate_report::record::Search;
+use quorate_report::tidy::split_cases;
+use quorate_report::verdict::Goal;
 
 pub fn check(source: &Source, spec: &Experiment, cells: &[Planned]) -> Result<(), SpecError> {
     let Experiment { for_each, tolerance, search, added_repeats, .. } = spec;

@@ -3,7 +3,7 @@
 use super::Planned;
 use crate::settings::spec::{Backend, ClusterSpec, Load};
 use quorate_config::SyncPolicy;
-use quorate_report::answer::simulates;
+use quorate_report::verdict::simulates;
 use quorate_simulator::{DiskSpeed, Link};
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! The metrics of a named group of clients. They are registered when an experiment names the group,
 //! so that its `answer`, `expect` and `figures` can use them.
 
-use quorate_report::internal::{Definition, Direction, Scale, Unit, register};
+use quorate_report::metric::{Definition, Direction, Scale, Unit, register};
 
 /// A number of each group.
 #[derive(Clone, Copy)]

@@ -5,7 +5,7 @@ use super::{Planned, workload};
 use crate::settings::clients::ClientGroup;
 use crate::settings::parse::unknown;
 use crate::settings::spec::{Load, LoadMode, WorkloadRef};
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use quorate_workloads::{Proportions, Workload};
 
 /// The fields of a workload that say which operations are sent, and nothing about the records.

@@ -46,7 +46,7 @@ mod workload;
 pub use self::planned::Planned;
 
 use crate::settings::spec::Experiment;
-use quorate_report::trial::Cell;
+use quorate_report::record::Cell;
 use std::collections::BTreeSet;
 
 /// Everything that will run, in order.

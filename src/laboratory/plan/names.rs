@@ -1,7 +1,7 @@
 //! What trials and their stores are called.
 
 use super::Planned;
-use quorate_report::trial::{Cell, Mode, TARGET_LABEL};
+use quorate_report::record::{Cell, Mode, TARGET_LABEL};
 
 /// `ycsb_a R=1 W=3 strategies.conflict=lww, open loop at 3000/s`.
 pub fn title(planned: &Planned) -> String {

@@ -1,7 +1,7 @@
 //! The rate that a trial's schedule has in each second.
 
 use super::Planned;
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use quorate_workloads::shape::factor;
 
 /// A shape is sampled so often in each second.

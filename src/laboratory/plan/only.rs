@@ -6,7 +6,7 @@ use crate::common::error::SpecError;
 use crate::settings::backends::{FIELD, Settings};
 use crate::settings::parse::{Source, unknown};
 use crate::settings::spec::{Backend, Experiment};
-use quorate_report::trial::{BACKEND_LABEL, Mode};
+use quorate_report::record::{BACKEND_LABEL, Mode};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A trial's coordinates by name.

@@ -5,7 +5,7 @@
 use super::Planned;
 use super::validate::Refusal;
 use crate::settings::parse::Source;
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 
 pub const AXIS: &str = "operations";
 

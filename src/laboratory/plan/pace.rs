@@ -58,7 +58,7 @@ fn settle_client(spec: &mut Experiment, client: &mut ClientSettings) {
         overrule("warmuptime", client.warm_up_s.take().is_some(), field);
     }
     // A backlog needs time to show.
-    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
+    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.seeks_rate());
     let search = (seeks_rate && spec.load.mode == LoadMode::Open).then_some("`highest: rate`");
     let idle = (spec.load.mode == LoadMode::Idle).then_some("no load");
     if let Some(field) = timed_field(spec).or(binary).or(search).or(idle) {
@@ -89,7 +89,7 @@ fn settle_trace(spec: &mut Experiment, trace: &mut Trace) -> Result<f64, String>
         return Err("found `trace.speed` and a rate, shape or mode under `load`; allowed: one of \
                     them"
             .to_string());
-    } else if let quorate_report::trial::Mode::Open { rate } = spec.load.offered(measure_s) {
+    } else if let quorate_report::record::Mode::Open { rate } = spec.load.offered(measure_s) {
         trace.requests() as f64 / rate
     } else {
         0.0

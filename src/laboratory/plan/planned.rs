@@ -8,7 +8,7 @@ use crate::settings::spec::{Backend, ClusterSpec, Load, MeasureKind, Phases, cou
 use crate::settings::target::TargetChoice;
 use quorate_api::Level;
 use quorate_config::{EngineConfig, SyncPolicy};
-use quorate_report::trial::{Cell, Mode};
+use quorate_report::record::{Cell, Mode};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_strategies::NodeId;
 use quorate_workloads::{Kind, Workload};

@@ -2,8 +2,8 @@
 
 use super::names::{numbered_title, title};
 use super::{Plan, Planned};
-use quorate_report::internal::{OpenInfo, RateSearch, TrialRecord};
-use quorate_report::trial::{Mode, RunInfo};
+use quorate_report::record::{Mode, RunInfo, Trial};
+use quorate_report::verdict::search::RateSearch;
 
 pub struct Queue<'a> {
     plan: &'a Plan,
@@ -17,7 +17,7 @@ pub struct Queue<'a> {
     /// How long the work may get through retries.
     most: usize,
     /// What the search for the highest rate has tried. With a shape, a cell has another rate.
-    searched: Vec<(f64, TrialRecord)>,
+    searched: Vec<(f64, Trial)>,
 }
 
 impl<'a> Queue<'a> {
@@ -76,7 +76,7 @@ impl<'a> Queue<'a> {
     }
 
     /// Goes past the next trial, and adds those that its result asks for.
-    pub fn follow(&mut self, info: &RunInfo, trial: &TrialRecord) {
+    pub fn follow(&mut self, info: &RunInfo, trial: &Trial) {
         let planned = self.work[self.next].clone();
         self.next += 1;
         if self.plan.spec.searches_rate() && planned.has_cpu_cost() {
@@ -88,7 +88,7 @@ impl<'a> Queue<'a> {
     }
 
     /// Plans the next trial in the search for a choice's highest rate, behind those of the others.
-    fn search(&mut self, info: &RunInfo, trial: &TrialRecord, planned: &Planned) {
+    fn search(&mut self, info: &RunInfo, trial: &Trial, planned: &Planned) {
         let (Mode::Open { .. }, Some(rate)) = (planned.cell.mode, planned.load.rate) else {
             return;
         };
@@ -98,8 +98,7 @@ impl<'a> Queue<'a> {
         let all = self.searched.iter().map(|(rate, trial)| (*rate, trial));
         let own: Vec<_> = all.filter(|(_, it)| it.cell.at_any_rate() == choice).collect();
         let (repeats, retries) = (spec.repeats as usize, spec.retry_disturbed as usize);
-        let info = OpenInfo::new(info.clone(), self.plan.spec.targets_window);
-        let next = RateSearch(self.plan.spec.search).after(&info, &own, repeats, retries);
+        let next = RateSearch(self.plan.spec.search).after(info, &own, repeats, retries);
         let Some((rate, repeat)) = next else { return };
         let mut next = planned.clone();
         let times = rate / planned.load.rate.unwrap_or(rate);
@@ -111,7 +110,7 @@ impl<'a> Queue<'a> {
     }
 
     /// Puts a disturbed trial at the end of the work, where the disturbance may be over.
-    fn repeat_disturbed(&mut self, trial: &TrialRecord, planned: &Planned) {
+    fn repeat_disturbed(&mut self, trial: &Trial, planned: &Planned) {
         let retries = self.plan.spec.retry_disturbed as usize;
         let runs = self.runs_of(planned);
         if trial.is_disturbed() && runs <= retries && self.work.len() < self.most {

@@ -6,7 +6,7 @@ use crate::settings::faults::Fault;
 use crate::settings::faults::node::Node;
 use crate::settings::parse::Source;
 use crate::settings::spec::{Backend, Experiment};
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use quorate_strategies::Choice;
 use quorate_strategies::partitioning::Partitioning;
 use std::collections::BTreeSet;

@@ -6,7 +6,7 @@ use crate::settings::faults::Fault;
 use crate::settings::faults::node::{Location, Node, Role};
 use crate::settings::parse::Source;
 use crate::settings::spec::RouteSpec;
-use quorate_report::answer::same_load;
+use quorate_report::tidy::same_load;
 use quorate_strategies::NodeId;
 
 /// The faults of a trial, in which every node has its number.

@@ -4,7 +4,8 @@
 use super::{Plan, Planned, operations, rings};
 use crate::common::seeds::mix;
 use crate::settings::spec::{Backend, Fresh};
-use quorate_report::internal::{RunRecord, TrialRecord, is_world};
+use quorate_report::record::{Run, Trial};
+use quorate_report::tidy::is_world;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
@@ -30,8 +31,8 @@ impl Plan {
 
     /// With the seeds and the rings of a saved run of this plan. Before version 0.5, a seed
     /// followed from the number of its trial, and simulations drew no rings by default.
-    pub fn with_seeds_of(mut self, run: &RunRecord) -> Plan {
-        let by_number = |trial: &TrialRecord| {
+    pub fn with_seeds_of(mut self, run: &Run) -> Plan {
+        let by_number = |trial: &Trial| {
             let seed = mix(self.spec.seed, trial.id.parse().ok()?);
             // Another build has recorded the seed of its own first trial.
             [seed, mix(seed, 1)].contains(&trial.seed).then(|| (trial.cell.clone(), seed))

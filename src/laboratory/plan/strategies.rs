@@ -2,7 +2,7 @@
 
 use super::Planned;
 use crate::settings::spec::Backend;
-use quorate_report::internal::{Definition, Direction, Scale, Unit, register};
+use quorate_report::metric::{Definition, Direction, Scale, Unit, register};
 use quorate_strategies::Metric;
 use quorate_strategies::internal::{AnyChoice, has_outside};
 

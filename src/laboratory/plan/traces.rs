@@ -2,7 +2,7 @@
 
 use super::Planned;
 use crate::settings::parse::Source;
-use quorate_report::trial::RunInfo;
+use quorate_report::record::RunInfo;
 use quorate_workloads::Trace;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

@@ -23,8 +23,7 @@ use crate::settings::spec::{Backend, Experiment, Load, LoadMode, MeasureKind, Ro
 use crate::settings::target::Targets;
 use crate::settings::{centers, hosts};
 use quorate_config::ReadFanout;
-use quorate_report::answer::ALL_KINDS;
-use quorate_report::trial::{BACKEND_LABEL, SIMULATION, TARGET_LABEL};
+use quorate_report::record::{ALL_KINDS, BACKEND_LABEL, SIMULATION, TARGET_LABEL};
 use quorate_schema::{OutOfRange, check};
 use quorate_simulator::DiskSpeed;
 use quorate_strategies::Family;
@@ -356,7 +355,7 @@ fn load(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), SpecErr
             return Err(source.error(&place, message));
         }
     }
-    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
+    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.seeks_rate());
     let (field, what) = match mode {
         LoadMode::Open if rate.is_none() && outstanding.is_some() => {
             ("load.mode", "`outstanding` needs `mode: closed`, and an open loop a `rate`")

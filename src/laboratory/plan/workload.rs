@@ -6,7 +6,7 @@ use crate::common::error::SpecError;
 use crate::settings::axes::Matrix;
 use crate::settings::parse::Source;
 use crate::settings::spec::{Experiment, MOST_RECORDS, WorkloadRef};
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use quorate_schema::yaml;
 use quorate_schema::yaml::Malformed;
 use quorate_workloads::Workload;

@@ -6,7 +6,7 @@ use crate::common::error::Error;
 use crate::plan::Planned;
 use quorate_laws::Checked;
 use quorate_laws::Report;
-use quorate_report::internal::StrategyFinding;
+use quorate_report::record::StrategyFinding;
 use quorate_strategies::internal::{AnyChoice, Breach};
 use rayon::prelude::*;
 

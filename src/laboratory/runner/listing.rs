@@ -6,7 +6,7 @@ use crate::backend::{Context, estimate};
 use crate::common::progress::about;
 use crate::plan::names::numbered_title as title;
 use crate::plan::{Plan, names};
-use quorate_report::trial::Trial;
+use quorate_report::record::Trial;
 
 /// The trials that would run beside those that are `there` already. Of a search only the first one
 /// is known.

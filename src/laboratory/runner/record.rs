@@ -10,13 +10,10 @@ use crate::plan::Planned;
 use crate::plan::names::{id, store_name};
 use crate::plan::queue::Queue;
 use crate::settings::spec::Backend;
-use quorate_report::hosts::HostUse;
-use quorate_report::internal::{
-    Design, TrialRecord, add_record, extend, read_findings, read_spec, reopen_record,
-    write_findings, write_python,
-};
-use quorate_report::trial::RunInfo;
-use quorate_report::{ReportError, RunWriter, Summary, hosts};
+use quorate_report::record::{Design, RunInfo, Trial};
+use quorate_report::store::hosts::HostUse;
+use quorate_report::store::{hosts, read_findings, read_spec};
+use quorate_report::{ReportError, RunWriter, Summary};
 use quorate_strategies::internal::Breach;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -29,7 +26,7 @@ pub struct Record<'a> {
     info: RunInfo,
     queue: Queue<'a>,
     /// Trials of an interrupted run, by their ids.
-    finished: BTreeMap<String, TrialRecord>,
+    finished: BTreeMap<String, Trial>,
     /// Created after the first trial, so that a run without one leaves no folder.
     writer: Option<RunWriter>,
     findings: Findings,
@@ -57,15 +54,15 @@ impl<'a> Record<'a> {
     }
 
     fn write_findings(&self) -> Result<(), Error> {
-        self.writer.iter().try_for_each(|it| write_findings(it, &self.findings.all)).map_err(failed)
+        self.writer.iter().try_for_each(|it| it.write_findings(&self.findings.all)).map_err(failed)
     }
 
     /// Goes on with the run in this folder. Returns how many trials it has.
     pub fn resume(&mut self, dir: &Path) -> Result<usize, Error> {
-        let (mut writer, trials) = reopen_record(dir, &self.info).map_err(failed)?;
+        let (mut writer, trials) = RunWriter::reopen(dir, &self.info).map_err(failed)?;
         let (plan, spec) = (self.context.plan, read_spec(dir).map_err(failed)?);
         if Design::of(&spec).added_repeats.len() < plan.spec.added_repeats.len() {
-            extend(&mut writer, &setup::spelled_out(plan)).map_err(failed)?;
+            writer.extend(&setup::spelled_out(plan)).map_err(failed)?;
         }
         (self.writer, self.findings.all) = (Some(writer), read_findings(dir).map_err(failed)?);
         self.finished = trials.into_iter().map(|trial| (trial.id.clone(), trial)).collect();
@@ -142,15 +139,15 @@ impl Work for Record<'_> {
         self.context.progress.step(&self.job(0).title);
     }
 
-    fn keep(&mut self, trial: &TrialRecord, used: &[HostUse]) -> Result<(), Error> {
+    fn keep(&mut self, trial: &Trial, used: &[HostUse]) -> Result<(), Error> {
         let writer = match &mut self.writer {
             Some(writer) => writer,
             none => {
                 let spec = setup::spelled_out(self.context.plan);
                 let writer = RunWriter::create_in(self.out, &self.info, &spec).map_err(failed)?;
-                write_findings(&writer, &self.findings.all).map_err(failed)?;
+                writer.write_findings(&self.findings.all).map_err(failed)?;
                 for file in python::files() {
-                    write_python(&writer, file.name(), &file.text).map_err(failed)?;
+                    writer.write_python(file.name(), &file.text).map_err(failed)?;
                 }
                 none.insert(writer)
             }
@@ -160,7 +157,7 @@ impl Work for Record<'_> {
         if !offered.is_empty() {
             trial.to_mut().offered_per_s = offered;
         }
-        add_record(writer, &trial).map_err(failed)?;
+        writer.add(&trial).map_err(failed)?;
         hosts::write(writer.dir(), &trial.id, used).map_err(failed)?;
         let planned = self.queue.ahead()[0].clone();
         self.findings.note_kept(&trial.id, &planned);

@@ -14,7 +14,7 @@ use crate::settings::spec::{Backend, ClusterSpec, Experiment, Load};
 use crate::stores::promises::promises;
 use quorate_faults::Delay;
 use quorate_report::number;
-use quorate_report::trial::{FORMAT, Mode, RunInfo, Target};
+use quorate_report::record::{FORMAT, Mode, RunInfo, Target};
 use quorate_workloads::Workload;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -240,6 +240,8 @@ pub fn run_info(plan: &Plan, build: &Build, fleet: &Fleet, scratch: &Path) -> Ru
         builds: BTreeMap::new(),
         made_with: BTreeMap::new(),
         resumed_utc: Vec::new(),
+        targets_window: spec.targets_window,
+        strategies: Vec::new(),
     };
     info.made_with = provenance::made_with(&info.provenance, &plan.trials);
     if fleet.is_remote() {

@@ -3,7 +3,7 @@
 use super::parse::{Source, path_of, set, unknown};
 use super::spec::Experiment;
 use crate::common::error::SpecError;
-use quorate_report::trial::{BACKEND_LABEL, TARGET_LABEL};
+use quorate_report::record::{BACKEND_LABEL, TARGET_LABEL};
 use quorate_schema::yaml;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{MapAccess, Visitor};

@@ -9,7 +9,7 @@
 use super::parse::{Source, set};
 use super::spec::{Backend, Experiment, Phases};
 use crate::common::error::SpecError;
-use quorate_report::trial::BACKEND_LABEL;
+use quorate_report::record::BACKEND_LABEL;
 use serde::Deserialize;
 use serde_json::Value;
 use std::num::NonZeroU32;

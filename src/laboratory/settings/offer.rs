@@ -4,7 +4,7 @@ use super::clients::ClientGroup;
 use super::is_default;
 use quorate_api::Level;
 use quorate_faults::Delay;
-use quorate_report::trial::Mode;
+use quorate_report::record::Mode;
 use quorate_strategies::{Choice, Retry};
 use quorate_workloads::shape::mean_factor;
 use quorate_workloads::{Kind, Shape};

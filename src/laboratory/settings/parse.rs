@@ -8,7 +8,7 @@ use super::python::Paths;
 use super::spec::{ClusterSpec, Experiment, Load, LoadMode, Phases};
 use crate::common::error::SpecError;
 use quorate_config::Strategies;
-use quorate_report::internal::Search;
+use quorate_report::record::Search;
 use quorate_schema::text::read_file;
 use quorate_schema::yaml::{Malformed, place};
 use quorate_schema::{fields, of, yaml};

@@ -3,7 +3,7 @@
 use super::parse::Source;
 use crate::common::error::SpecError;
 use crate::common::python::{NO_INTERPRETER, files, interpreter};
-use quorate_report::internal::PYTHON_FOLDER;
+use quorate_report::store::PYTHON_FOLDER;
 use quorate_schema::yaml;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

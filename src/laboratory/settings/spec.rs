@@ -2,7 +2,7 @@
 //! unit.
 
 pub use super::offer::{Arrivals, ContextUse, Levels, Load, LoadMode, RouteSpec};
-pub use quorate_report::measure::MeasureKind;
+pub use quorate_report::record::MeasureKind;
 
 use super::axes::Matrix;
 use super::faults::Fault;
@@ -13,10 +13,10 @@ use super::target::TargetChoice;
 use quorate_config::{
     ClusterConfig, Limits, Profile, RedisCounts, RedisMulti, Replication, Strategies, Timing,
 };
-use quorate_report::answer::{Conditions, Wanted};
-use quorate_report::internal::{Axes, Search, Span};
 use quorate_report::plot::Description;
-use quorate_report::trial::{PROCESSES, SIMULATION, Target};
+use quorate_report::record::{
+    Axes, Conditions, PROCESSES, SIMULATION, Search, Span, Target, Wanted,
+};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_strategies::Topology;
 use schemars::JsonSchema;
@@ -193,13 +193,13 @@ impl Experiment {
 
     /// Whether the run finds the highest rate itself: it is asked for, and no rate is given.
     pub fn searches_rate(&self) -> bool {
-        let asked = self.answer.as_ref().and_then(|answer| answer.highest.as_deref());
+        let asked = self.answer.as_ref().is_some_and(Wanted::seeks_rate);
         let given = self.load.rate.is_some() || self.matrix.place("load.rate") != "load.rate";
         // Simulated nodes that need no time sustain every rate.
         let cost = "cluster.cpu_us_per_message";
         let has_limit =
             self.cluster.cpu_us_per_message > Some(0) || self.matrix.place(cost) != cost;
-        asked == Some("rate")
+        asked
             && !given
             && self.load.mode == LoadMode::Open
             && !self.matrix.has_no_open_loop()

@@ -6,7 +6,7 @@ use super::secrets::Secrets;
 use super::spec::{ClusterSpec, Experiment, Load, RouteSpec};
 use quorate_api::Request;
 use quorate_client::{Route, Sink};
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::OutOfRange;
 use quorate_strategies::{Choice, NodeId};
 use quorate_workloads::Workload;

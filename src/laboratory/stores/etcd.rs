@@ -14,7 +14,7 @@ use bytes::Bytes;
 use prost::Message;
 use quorate_api::scan::Page;
 use quorate_api::{Operation, Reply, Request, scan};
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::of;
 use quorate_strategies::conflict::Answer;
 use quorate_strategies::{Entry, read};

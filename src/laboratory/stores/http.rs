@@ -12,7 +12,7 @@ use bytes::Bytes;
 use http_body_util::BodyExt;
 use hyper_util::client::legacy;
 use quorate_api::{Failure, Operation, Reply, Request, token};
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::of;
 use quorate_strategies::conflict::Answer;
 use quorate_strategies::{Entry, read};

@@ -6,7 +6,7 @@ use crate::plan::names::store_name;
 use crate::plan::{Plan, Planned};
 use crate::settings::target::TargetChoice;
 use quorate_config::SyncPolicy;
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use std::collections::BTreeSet;
 
 /// What the stores of a plan promise. Nothing where our own cluster is alone.

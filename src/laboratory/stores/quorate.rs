@@ -11,7 +11,7 @@ use crate::settings::target::{Connecting, Owners, Servers, Store, Target, is_for
 use quorate_api::Request;
 use quorate_client::{Client, Locality, Options, Route, Sink};
 use quorate_config::{EngineConfig, SyncPolicy};
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::{OutOfRange, of};
 use quorate_security::Connector;
 use quorate_strategies::{Entry, NodeId, read};

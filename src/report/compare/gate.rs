@@ -5,7 +5,7 @@ use super::terms::Terms;
 use super::trust::difference_on;
 use super::{Difference, Guard};
 use crate::collect::distinct;
-use crate::record::{RunRecord, TWIN_LABEL, TrialRecord};
+use crate::record::{Run, TWIN_LABEL, Trial};
 use crate::tidy::cases::{of_records, settings};
 use crate::tidy::{Level, Setting};
 use crate::verdict::{Reason, looks};
@@ -24,7 +24,7 @@ pub struct Split {
 /// # Errors
 /// If it is unclear which trials are meant: says what is allowed.
 pub fn difference_within(
-    run: &RunRecord,
+    run: &Run,
     spec: &Value,
     split: &Split,
     guards: &[Guard],
@@ -36,7 +36,7 @@ pub fn difference_within(
     let listed = matrix.iter().find(|it| is_own(it.0)).and_then(|it| it.1.as_array());
     let [before, after] = sides(axis, listed.map_or(&[], |it| it), split)?;
     let runs = [before, after].map(|side| {
-        let is_on_side = |(row, trial): &(usize, &TrialRecord)| {
+        let is_on_side = |(row, trial): &(usize, &Trial)| {
             axis.at(*row).is_some_and(|it| it.rank == side.rank)
                 && !trial.cell.labels.contains_key(TWIN_LABEL)
         };

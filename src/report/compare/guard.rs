@@ -17,12 +17,12 @@ pub struct Guard {
     ratio: f64,
 }
 
-/// Whether both sides have the metric of a guard.
-pub fn is_compared(guard: &Guard, difference: &Difference) -> bool {
-    guard.line(difference).is_some()
-}
-
 impl Guard {
+    /// Whether both sides have its metric.
+    pub fn is_compared(&self, difference: &Difference) -> bool {
+        self.line(difference).is_some()
+    }
+
     /// # Errors
     /// A sentence that says what is allowed.
     pub fn parse(text: &str) -> Result<Guard, String> {
@@ -121,7 +121,10 @@ impl Guard {
         };
         let refuse = |why: &str| Err(format!("{name} cannot be compared: {why}"));
         if let Some(obstacle) = difference
-            .obstacles()
+            .trust
+            .obstacles
+            .iter()
+            .copied()
             .find(|it| *it != Obstacle::OtherRounds || self.metric == ROUNDS_TO_INFORM_ALL)
         {
             return refuse(obstacle.note());

@@ -14,15 +14,16 @@ mod terms;
 mod tests;
 pub(crate) mod trust;
 
+pub use gate::{Split, difference_within};
 pub use guard::Guard;
-pub use setup::settings;
+pub use setup::note_settings;
 pub use trust::difference;
 
 use crate::collect::distinct;
 use crate::metric::recorded::NOT_FOUND_SHARE;
 use crate::metric::{self, Metric};
 use crate::number;
-use crate::record::{Cell, RunRecord, SIMULATION, TrialRecord, Value, kinds_of};
+use crate::record::{Cell, Run, SIMULATION, Trial, Value, kinds_of};
 use crate::text::{Align, Column, TextTable, wrap};
 use crate::tidy::cells::{self, Group, Names, groups};
 use crate::verdict::capacity::Capacity;
@@ -111,7 +112,7 @@ pub struct Difference {
 
 /// Where a cell has calm trials, only these count.
 fn of_calm_trials(
-    [before, after]: [&RunRecord; 2],
+    [before, after]: [&Run; 2],
     guards: &[Guard],
     terms: Terms,
 ) -> Result<Difference, String> {
@@ -189,7 +190,7 @@ fn sustained(pairs: &[(&Group<'_>, &Group<'_>)]) -> String {
 }
 
 /// The highest rates that were kept, if both runs ask for that, and have the same choices.
-fn highest_rate(runs: [(&RunRecord, &[Group<'_>]); 2], terms: Terms) -> Option<Line> {
+fn highest_rate(runs: [(&Run, &[Group<'_>]); 2], terms: Terms) -> Option<Line> {
     let key = |cell: &Cell| terms.key(cell).at_any_rate();
     let choices = distinct(runs[0].1.iter().map(|group| key(group.cell)));
     let both = choices.iter().map(|choice| {
@@ -278,8 +279,8 @@ fn what_differs(old: &[Group<'_>], new: &[Group<'_>]) -> String {
 }
 
 /// What both runs may have. In an open loop the rate is given, so it says nothing.
-fn figures(before: &[TrialRecord], after: &[TrialRecord]) -> Vec<Metric> {
-    let all: Vec<&TrialRecord> = before.iter().chain(after).collect();
+fn figures(before: &[Trial], after: &[Trial]) -> Vec<Metric> {
+    let all: Vec<&Trial> = before.iter().chain(after).collect();
     let latency = |kind: &String| [50.0, 99.0].map(|percentile| Metric::latency(kind, percentile));
     let mut figures: Vec<Metric> = kinds_of(&all).iter().flat_map(latency).collect();
     if all.iter().any(|trial| trial.cell.mode.is_closed()) {
@@ -310,7 +311,7 @@ pub fn other_code(before: &crate::record::RunInfo, after: &crate::record::RunInf
     pairs.into_iter().filter_map(note).collect()
 }
 
-fn notes(before: &RunRecord, after: &RunRecord) -> Vec<String> {
+fn notes(before: &Run, after: &Run) -> Vec<String> {
     let (old, new) = (&before.info.provenance, &after.info.provenance);
     let cores = [old, new].map(|it| it.cores.to_string());
     let pairs = [

@@ -19,8 +19,6 @@ pub(super) enum Obstacle {
 }
 
 impl Obstacle {
-    pub const ALL: [Obstacle; 3] = [Self::NotSimulated, Self::OneRing, Self::OtherRounds];
-
     pub fn note(self) -> &'static str {
         match self {
             Self::NotSimulated => {
@@ -52,15 +50,8 @@ const PLACING: [&str; 9] = [
 const THIS_RING: &str = "a run has only one ring, and another may give another difference: \
                          `draw_rings: true` in both tells";
 
-/// Says which settings of the experiments differ, from the records of two runs.
-///
-/// # Errors
-/// If one of the files cannot be read.
-pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError> {
-    Ok(differences(before, after)?.1)
-}
-
-/// Puts [`settings`] before the notes of a comparison, and lets its guards respect them.
+/// Says before the notes of a comparison which settings of the two experiments differ, and lets its
+/// guards respect that.
 ///
 /// # Errors
 /// If one of the files cannot be read.

@@ -4,7 +4,7 @@ use super::{CELL_ALPHA, extremes};
 use crate::collect::grouped;
 use crate::metric::Metric;
 use crate::number::{self, mean};
-use crate::record::TrialRecord;
+use crate::record::Trial;
 use crate::record::usage::achieved;
 use crate::tidy::cells::{Group, Names};
 use crate::tidy::choices::same_choice;
@@ -90,7 +90,7 @@ pub(super) fn pairs(
 
 /// Whether `own` may have seen fewer bad events only because it did less work.
 fn did_less(metric: &Metric, own: &Group<'_>, other: &Group<'_>) -> bool {
-    let share = |of: fn(&TrialRecord) -> f64| {
+    let share = |of: fn(&Trial) -> f64| {
         let [own, other] =
             [own, other].map(|it| mean(&Vec::from_iter(it.all.iter().map(|it| of(it)))));
         own / other

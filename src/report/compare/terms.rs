@@ -1,6 +1,6 @@
 //! How two sets of trials are paired and tested.
 
-use crate::record::{Cell, LEVEL_LABEL, RunRecord};
+use crate::record::{Cell, LEVEL_LABEL, Run};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Terms {
@@ -13,13 +13,13 @@ pub(super) struct Terms {
 }
 
 impl Terms {
-    pub fn of_runs(runs: [&RunRecord; 2]) -> Terms {
+    pub fn of_runs(runs: [&Run; 2]) -> Terms {
         let [a, b] = runs.map(|it| it.design.share_of_level());
         Terms { share: a.min(b), is_interleaved: false, changed: [false; 4] }
     }
 
     /// The first look has half of the level, so that all looks together stay within it.
-    pub fn of_sides(sides: [&RunRecord; 2]) -> Terms {
+    pub fn of_sides(sides: [&Run; 2]) -> Terms {
         let is_fixed = |is_same: fn(&Cell, &Cell) -> bool| {
             let mut neighbours = sides.iter().flat_map(|it| it.trials.windows(2));
             neighbours.all(|it| is_same(&it[0].cell, &it[1].cell))

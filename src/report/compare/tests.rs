@@ -1,11 +1,11 @@
 //! Comparisons of synthetic runs, and their guards.
 #![allow(clippy::unwrap_used)]
-use super::trust::difference_of;
+use super::trust::difference;
 use super::*;
-use crate::record::{Mode, RunRecord, TrialRecord};
+use crate::record::{Mode, Run, Trial};
 use crate::sample::{self, Matrix};
 
-fn run(rates: &[f64], cpu: f64) -> RunRecord {
+fn run(rates: &[f64], cpu: f64) -> Run {
     let matrix =
         Matrix { levels: &[(2, 2)], workloads: &["ycsb_a"], rates, repeats: 5, seconds: 1 };
     let mut trials = sample::trials(&matrix);
@@ -13,12 +13,12 @@ fn run(rates: &[f64], cpu: f64) -> RunRecord {
         let wobble = 1.0 + 0.01 * f64::from(trial.cell.repeat);
         trial.processes.iter_mut().for_each(|it| it.cpu_user_s = 0.1 * cpu * wobble);
     }
-    RunRecord::new(sample::info(), trials)
+    Run::new(sample::info(), trials)
 }
 
 #[test]
 fn a_difference_is_found_and_guards_a_build() {
-    let found = difference_of(&run(&[500.0], 1.0), &run(&[500.0], 1.3), &[]).unwrap();
+    let found = difference(&run(&[500.0], 1.0), &run(&[500.0], 1.3), &[]).unwrap();
     let fails = |text: &str| Guard::parse(text).unwrap().fails(&found);
     assert_eq!(fails("cpu_us_per_op > 1.1x"), Ok(true));
     assert_eq!(fails("cpu_us_per_op > 1.5x"), Ok(false));
@@ -28,9 +28,9 @@ fn a_difference_is_found_and_guards_a_build() {
     assert!(text.contains("no difference seen") && text.contains("+2"), "{text}");
 }
 
-fn fails(text: &str, runs: &[RunRecord; 2]) -> Result<bool, String> {
+fn fails(text: &str, runs: &[Run; 2]) -> Result<bool, String> {
     let guards = [Guard::parse(text).unwrap()];
-    guards[0].fails(&difference_of(&runs[0], &runs[1], &guards).unwrap())
+    guards[0].fails(&difference(&runs[0], &runs[1], &guards).unwrap())
 }
 
 #[test]
@@ -50,7 +50,7 @@ fn no_guard_passes_for_a_store_that_has_lost_its_records() {
 #[test]
 fn a_guard_sees_one_cell_that_got_worse_or_lost_its_figure() {
     let mut runs = [1.0, 1.0].map(|cpu| run(&[500.0, 600.0, 700.0], cpu));
-    let is_first = |trial: &&mut TrialRecord| trial.cell.mode == Mode::Open { rate: 500.0 };
+    let is_first = |trial: &&mut Trial| trial.cell.mode == Mode::Open { rate: 500.0 };
     let nodes = runs[1].trials.iter_mut().filter(is_first).flat_map(|it| &mut it.processes);
     nodes.for_each(|node| node.cpu_user_s *= 3.0);
     assert_eq!(fails("cpu_us_per_op > 1.6x", &runs), Ok(true));
@@ -78,7 +78,7 @@ fn a_rate_that_chance_may_have_missed_is_no_ceiling() {
     let unlucky = [(0, 3), (2, 3), (2, 3), (3, 3)];
     let guard = |runs: [_; 2]| fails("rate < 0.9x", &runs.map(sweep)).ok();
     assert_eq!(guard([lucky, unlucky]), None);
-    assert!(!difference_of(&sweep(unlucky), &sweep(lucky), &[]).unwrap().lines[0].is_real);
+    assert!(!difference(&sweep(unlucky), &sweep(lucky), &[]).unwrap().lines[0].is_real);
     assert_eq!(guard([unlucky, lucky]), None, "only 700 is sure, and it may have been 1,399");
     assert_eq!(guard([unlucky, [(0, 3); 4]]), Some(false));
     assert_eq!(guard([unlucky, [(0, 3), (0, 3), (3, 3), (3, 3)]]), None, "it may keep 1,399");
@@ -106,7 +106,7 @@ fn two_searches_are_compared_by_their_highest_rates() {
     assert_eq!(guard(search(1_000.0, 30_000.0)), Some(false));
     let coarse = [search(1_000.0, 30_000.0), search(1_000.0, 30_000.0)];
     assert!(fails("rate < 0.8x", &coarse).is_err(), "it may have kept 29,000 before");
-    let with_another = |mut run: RunRecord, other: RunRecord| {
+    let with_another = |mut run: Run, other: Run| {
         run.trials.extend(other.trials.into_iter().map(|mut it| {
             it.cell.r = 1;
             it
@@ -182,7 +182,7 @@ fn stalls_that_both_runs_have_are_said_and_let_no_latency_pass() {
         trial.operations[0].response.record_n(400_000, 5).unwrap();
     }
     assert!(fails("read.p50 > 1.1x", &runs).unwrap_err().contains(Reason::ClosedLoop.advice()));
-    let notes = difference_of(&runs[0], &runs[1], &[]).unwrap().notes;
+    let notes = difference(&runs[0], &runs[1], &[]).unwrap().notes;
     assert!(notes.iter().any(|it| it.contains(&Reason::ClosedLoop.to_string())), "{notes:?}");
 }
 
@@ -290,7 +290,7 @@ fn a_cell_that_always_fails_does_not_hide_one_that_has_begun_to() {
     }
     assert_eq!(fails("failed > 1.1x", &runs), Ok(true));
     assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains(Reason::Failures.advice()));
-    let found = difference_of(&runs[0], &runs[1], &[]).unwrap();
+    let found = difference(&runs[0], &runs[1], &[]).unwrap();
     assert!(found.lines.iter().all(|line| line.after >= line.before));
 }
 
@@ -304,7 +304,7 @@ fn the_ratio_of_shares_is_that_of_the_means_beside_it() {
         }
         run
     });
-    let lines = difference_of(&runs[0], &runs[1], &[]).unwrap().lines;
+    let lines = difference(&runs[0], &runs[1], &[]).unwrap().lines;
     let failures: Vec<_> = lines.iter().filter(|it| it.figure.contains("failed")).collect();
     assert!(!failures.is_empty());
     for Line { before, after, ratio, .. } in failures {
@@ -343,7 +343,7 @@ fn of_many_cells_with_a_few_failures_one_may_part_by_chance() {
                 trial.operations[0].outcomes.failed = failed;
             }
         }
-        let text = difference_of(&runs[0], &runs[1], &[]).unwrap().text(200);
+        let text = difference(&runs[0], &runs[1], &[]).unwrap().text(200);
         (fails("failed > 1.5x", &runs).ok(), text.contains("significantly more in one cell"))
     };
     assert_eq!([1, 2].map(found), [(None, false), (Some(true), true)]);
@@ -365,8 +365,8 @@ fn a_tail_that_jumps_in_one_cell_and_a_stray_failure_decide_nothing() {
         }
     }
     assert_ne!(fails("read.p99 > 1.5x", &runs), Ok(true));
-    let is_named = |runs: &[RunRecord; 2]| {
-        let text = difference_of(&runs[0], &runs[1], &[]).unwrap().text(200);
+    let is_named = |runs: &[Run; 2]| {
+        let text = difference(&runs[0], &runs[1], &[]).unwrap().text(200);
         text.contains("read p99 went from")
     };
     assert!(!is_named(&runs));
@@ -388,7 +388,7 @@ fn calm_cells_do_not_average_a_bad_one_away() {
 
 #[test]
 fn runs_without_a_common_cell_say_what_differs() {
-    let refused = difference_of(&run(&[500.0], 1.0), &run(&[800.0], 1.0), &[]).unwrap_err();
+    let refused = difference(&run(&[500.0], 1.0), &run(&[800.0], 1.0), &[]).unwrap_err();
     let said = "load is 500/s offered there and 800/s offered here";
     assert!(refused.contains(said), "{refused}");
 }

@@ -6,7 +6,7 @@ use super::terms::Terms;
 use super::{Difference, Guard, Line, NEAR, of_calm_trials};
 use crate::collect::distinct;
 use crate::metric::Metric;
-use crate::record::{Run, RunRecord};
+use crate::record::Run;
 use crate::text::wrap;
 use crate::verdict::goal::{Goal, metrics_named};
 use crate::verdict::{Question, with_disturbed};
@@ -38,23 +38,11 @@ impl Trust {
 /// # Errors
 /// If no cell of the one is in the other: says what differs.
 pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Difference, String> {
-    difference_of(&before.clone().into(), &after.clone().into(), guards)
-}
-
-/// The same with all that the runs have recorded.
-///
-/// # Errors
-/// Those of [`difference`].
-pub fn difference_of(
-    before: &RunRecord,
-    after: &RunRecord,
-    guards: &[Guard],
-) -> Result<Difference, String> {
     difference_on([before, after], guards, Terms::of_runs([before, after]))
 }
 
 pub(super) fn difference_on(
-    [before, after]: [&RunRecord; 2],
+    [before, after]: [&Run; 2],
     guards: &[Guard],
     terms: Terms,
 ) -> Result<Difference, String> {
@@ -80,7 +68,7 @@ pub(super) fn difference_on(
 }
 
 /// The metrics that an experiment ranks or limits, beyond those that are always compared.
-pub(super) fn asked(run: &RunRecord) -> Vec<Metric> {
+pub(super) fn asked(run: &Run) -> Vec<Metric> {
     let (goal, expected) = (run.info.goal(), run.info.expected());
     let named = goal.iter().flat_map(Goal::metrics).chain(metrics_named(&expected));
     let targets = run.info.target_limits().into_iter().map(|it| it.metric);
@@ -93,13 +81,6 @@ pub(super) fn asked(run: &RunRecord) -> Vec<Metric> {
 }
 
 impl Difference {
-    /// Programs may also pass what `settings` returns on as notes, which the released API promises.
-    pub(super) fn obstacles(&self) -> impl Iterator<Item = Obstacle> {
-        Obstacle::ALL.into_iter().filter(|it| {
-            self.trust.obstacles.contains(it) || self.notes.iter().any(|note| note == it.note())
-        })
-    }
-
     /// Why the runs may differ although the store does not.
     pub fn unfair(&self) -> Option<&'static str> {
         (self.disturbed != [0; 3]).then_some("some cells have no calm trial")

@@ -4,7 +4,7 @@ use super::Metric;
 use super::recorded::NOT_FOUND_SHARE;
 use crate::collect::distinct;
 use crate::number;
-use crate::record::{TrialRecord, Value, deciding, is_kind, kinds_of, usage};
+use crate::record::{Trial, Value, deciding, is_kind, kinds_of, usage};
 use quorate_checks::statistics::{
     Comparison, compare, compare_pairs, compare_sums, mean_interval, median_interval, zeros_agree,
 };
@@ -61,7 +61,7 @@ impl Estimate {
 
 impl Metric {
     /// The value of a cell, given all its trials.
-    pub(crate) fn estimate(&self, trials: &[&TrialRecord]) -> Option<Estimate> {
+    pub(crate) fn estimate(&self, trials: &[&Trial]) -> Option<Estimate> {
         self.combine(&Vec::from_iter(self.counted(trials).iter().map(|it| self.read(it))))
     }
 
@@ -98,7 +98,7 @@ impl Metric {
 
     /// The trials of a cell that count for this metric. A busy machine neither changes a placement
     /// nor excuses a violation.
-    pub(crate) fn counted<'a>(&self, trials: &[&'a TrialRecord]) -> Vec<&'a TrialRecord> {
+    pub(crate) fn counted<'a>(&self, trials: &[&'a Trial]) -> Vec<&'a Trial> {
         self.telling(if self.is_computed() || self.counts_violations() {
             trials.to_vec()
         } else {
@@ -107,7 +107,7 @@ impl Metric {
     }
 
     /// A mean of bad events is of the trials that had some, if any had.
-    pub(crate) fn telling<'a>(&self, mut trials: Vec<&'a TrialRecord>) -> Vec<&'a TrialRecord> {
+    pub(crate) fn telling<'a>(&self, mut trials: Vec<&'a Trial>) -> Vec<&'a Trial> {
         if trials.iter().any(|it| self.applies_to(it)) {
             trials.retain(|it| self.applies_to(it));
         }
@@ -130,13 +130,13 @@ impl Metric {
     }
 
     /// Its arithmetic mean in the trials that count; 0 without any.
-    pub(crate) fn mean(&self, trials: &[&TrialRecord]) -> f64 {
+    pub(crate) fn mean(&self, trials: &[&Trial]) -> f64 {
         number::mean(&Vec::from_iter(self.counted(trials).iter().filter_map(|it| self.of(it))))
     }
 
     /// How many operations or events its values are computed from.
-    pub(crate) fn population(&self, trials: &[&TrialRecord]) -> f64 {
-        let of = |trial: &&TrialRecord| match self.quantity() {
+    pub(crate) fn population(&self, trials: &[&Trial]) -> f64 {
+        let of = |trial: &&Trial| match self.quantity() {
             _ if self.window().is_some() => self.operations_per_window(trial),
             None | Some(NOT_FOUND_SHARE) => Some(usage::attempts(trial)),
             Some(it) => Some(trial.measure(it.name)?.samples as f64),
@@ -145,13 +145,13 @@ impl Metric {
     }
 
     /// Whether none of these trials saw a violation.
-    pub(crate) fn is_clean(&self, trials: &[&TrialRecord]) -> bool {
+    pub(crate) fn is_clean(&self, trials: &[&Trial]) -> bool {
         let clean = f64::from(*self == Metric::overlap());
         trials.iter().all(|it| self.of(it).is_none_or(|it| it == clean))
     }
 
     /// A latency of all writes as that of each kind, as a ceiling takes it. Others as they are.
-    pub(crate) fn by_kind(&self, trials: &[&TrialRecord]) -> Vec<Metric> {
+    pub(crate) fn by_kind(&self, trials: &[&Trial]) -> Vec<Metric> {
         let Some((kind, percentile)) = self.whole().percentile() else { return vec![self.clone()] };
         let absent = trials.iter().flat_map(|trial| trial.judged.absent.clone());
         let kinds = distinct(kinds_of(trials).into_iter().chain(absent));

@@ -6,7 +6,7 @@ use super::definition::{Digits, Source};
 use super::obtain::{failed, overlap, stalled_s};
 use super::{Definition, LeastSample, Metric, Scale, Statistic, Unit};
 use crate::number;
-use crate::record::{ALL, FaultWindow, Mode, Span, Trial, TrialRecord, Value, is_kind_name, usage};
+use crate::record::{ALL, FaultWindow, Mode, Span, Trial, Value, is_kind_name, usage};
 use std::sync::LazyLock;
 
 /// Precedes the name of a counter of the nodes.
@@ -79,7 +79,7 @@ fn p99_during(fault: &FaultWindow) -> Option<f64> {
 }
 
 /// Censored if that of some fault is. Otherwise not measured, unless every fault has a value.
-fn worst_fault(trial: &TrialRecord, of: fn(&Trial, &FaultWindow) -> Value) -> Value {
+fn worst_fault(trial: &Trial, of: fn(&Trial, &FaultWindow) -> Value) -> Value {
     let each = Vec::from_iter(trial.faults.iter().map(|it| of(trial, it)));
     match each.iter().filter_map(|it| it.low()).reduce(f64::max) {
         Some(at_least) if each.iter().any(|it| it.is_censored()) => Value::Censored { at_least },

@@ -1,7 +1,7 @@
 //! A row of the registry, and the handle on it.
 
 use super::Unit;
-use crate::record::{MeasureKind, Quantity, Span, TrialRecord, Value, bare_name};
+use crate::record::{MeasureKind, Quantity, Span, Trial, Value, bare_name};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::panic::RefUnwindSafe;
@@ -13,7 +13,6 @@ pub const LEAST_FLUSHES: f64 = 30.0;
 /// Which values are better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Direction {
     Lower,
     Higher,
@@ -22,7 +21,6 @@ pub enum Direction {
 /// How the values of several trials combine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Scale {
     /// Varies by a factor; compared by geometric means.
     Ratio,
@@ -35,7 +33,6 @@ pub enum Scale {
 /// The minimum sample, without which a good value means nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum LeastSample {
     Nothing,
     /// So many acknowledged operations in the median trial.
@@ -77,7 +74,7 @@ pub(crate) struct Timing<'a> {
     pub statistic: Statistic,
 }
 
-type Function = dyn Fn(&TrialRecord) -> Value + Send + Sync + RefUnwindSafe;
+type Function = dyn Fn(&Trial) -> Value + Send + Sync + RefUnwindSafe;
 
 /// How a trial's value is obtained.
 #[derive(Clone)]
@@ -233,7 +230,7 @@ impl Definition {
     #[must_use]
     pub fn computed<V: Into<Value>>(
         self,
-        of: impl Fn(&TrialRecord) -> V + Send + Sync + RefUnwindSafe + 'static,
+        of: impl Fn(&Trial) -> V + Send + Sync + RefUnwindSafe + 'static,
     ) -> Self {
         self.obtained(Source::Function(Arc::new(move |trial| of(trial).into())))
     }

@@ -7,8 +7,8 @@ use super::recorded::{
 };
 use super::{Metric, Statistic, Timing};
 use crate::record::{
-    FaultEffect, Hidden, Judged, Latencies, Ledger, Mode, OperationResult, STALL_US, TrialRecord,
-    Value, at_percentile, usage,
+    FaultEffect, Hidden, Judged, Latencies, Ledger, Mode, OperationResult, STALL_US, Trial, Value,
+    at_percentile, usage,
 };
 use quorate_checks::latencies::{add, mean};
 use quorate_checks::ledger::Fate;
@@ -19,7 +19,7 @@ const LONGEST_FAILURE_S: f64 = 5.0;
 
 impl Metric {
     /// The trial's entry in the tidy table.
-    pub fn read(&self, trial: &TrialRecord) -> Value {
+    pub fn read(&self, trial: &Trial) -> Value {
         match self.read_as_counted(trial) {
             seen if self.may_hide(trial) => {
                 let proven = f64::from(proves_a_loss(trial));
@@ -31,7 +31,7 @@ impl Metric {
 
     /// Whether the trial may have lost more writes than it counted. If it counted none, it records
     /// no measure, so that nothing can take that for a zero.
-    pub(crate) fn may_hide(&self, trial: &TrialRecord) -> bool {
+    pub(crate) fn may_hide(&self, trial: &Trial) -> bool {
         let Judged { hidden, ledger, .. } = &trial.judged;
         let is_undecided = |it: &Ledger| it.writes.get(&Fate::Undecided.to_string()) > Some(&0);
         *self == LOST_WRITES
@@ -42,7 +42,7 @@ impl Metric {
     }
 
     /// As [`Metric::read`], but with lost writes as they were counted, even if more may be hidden.
-    pub(crate) fn read_as_counted(&self, trial: &TrialRecord) -> Value {
+    pub(crate) fn read_as_counted(&self, trial: &Trial) -> Value {
         match self.obtain(trial) {
             value if value.is_censored() || self.applies_to(trial) => value,
             _ => Value::NotMeasured,
@@ -50,16 +50,16 @@ impl Metric {
     }
 
     /// The number that stands for [`Metric::read_as_counted`].
-    pub(crate) fn value(&self, trial: &TrialRecord) -> Option<f64> {
+    pub(crate) fn value(&self, trial: &Trial) -> Option<f64> {
         self.read_as_counted(trial).number()
     }
 
     /// The same whether or not the metric applies: of operations that never occur, none fails.
-    pub(crate) fn of(&self, trial: &TrialRecord) -> Option<f64> {
+    pub(crate) fn of(&self, trial: &Trial) -> Option<f64> {
         self.obtain(trial).number()
     }
 
-    fn obtain(&self, trial: &TrialRecord) -> Value {
+    fn obtain(&self, trial: &Trial) -> Value {
         if let Some(value) = trial.values.get(self.name()) {
             return value.checked();
         }
@@ -91,7 +91,7 @@ impl Metric {
         number.into()
     }
 
-    fn recorded(&self, trial: &TrialRecord) -> Option<f64> {
+    fn recorded(&self, trial: &Trial) -> Option<f64> {
         let Some(found) = trial.measure(self.name()) else {
             // Without any event, their mean counts as 0.
             return Metric::from(self.0.events?).of(trial).filter(|it| *it == 0.0);
@@ -107,7 +107,7 @@ impl Metric {
     }
 
     /// If it is a mean of times that lacks the longest ones: the count of those.
-    pub(crate) fn unfinished(&self, trial: &TrialRecord) -> Option<Metric> {
+    pub(crate) fn unfinished(&self, trial: &Trial) -> Option<Metric> {
         let count = self.0.censored_by?;
         // In older results, who holds everybody for dead detects a death in no time.
         let is_zero =
@@ -116,12 +116,12 @@ impl Metric {
         counts.map(Metric::from).find(|count| count.of(trial) > Some(0.0))
     }
 
-    pub(crate) fn is_censored(&self, trial: &TrialRecord) -> bool {
+    pub(crate) fn is_censored(&self, trial: &Trial) -> bool {
         self.timing().is_none() && self.obtain(trial).is_censored()
     }
 
     /// Why the trial's value is only a lower bound, if it is.
-    pub(crate) fn censoring(&self, trial: &TrialRecord) -> Option<String> {
+    pub(crate) fn censoring(&self, trial: &Trial) -> Option<String> {
         let cause = || match self.unfinished(trial) {
             Some(count) => count.title(),
             None if self.may_hide(trial) => "losses that may be hidden".into(),
@@ -133,7 +133,7 @@ impl Metric {
     }
 
     /// False if the trial has none of the operations or deaths that the metric is about.
-    pub(crate) fn applies_to(&self, trial: &TrialRecord) -> bool {
+    pub(crate) fn applies_to(&self, trial: &Trial) -> bool {
         match self.quantity() {
             Some(
                 DETECTION_TIME_S | DETECTED_BY_FIRST_S | DETECTED_BY_ALL_S | UNDETECTED_DEATHS,
@@ -147,12 +147,12 @@ impl Metric {
     }
 
     /// Whether it is a counter that this trial does not name, and so perhaps a misspelt one.
-    pub(crate) fn is_unlisted(&self, trial: &TrialRecord) -> bool {
+    pub(crate) fn is_unlisted(&self, trial: &Trial) -> bool {
         matches!(&self.0.source, Source::Counter(name) if !trial.counters.contains_key(name))
     }
 
     /// Whether the trial has a value or a bound.
-    pub(crate) fn is_recorded(&self, trial: &TrialRecord) -> bool {
+    pub(crate) fn is_recorded(&self, trial: &Trial) -> bool {
         !self.is_unlisted(trial) && self.read_as_counted(trial) != Value::NotMeasured
     }
 
@@ -189,7 +189,7 @@ pub fn percentile_with_failures(all: &Latencies, lost: u64, percentile: f64) -> 
 }
 
 impl Timing<'_> {
-    pub fn ms(self, trial: &TrialRecord) -> Option<f64> {
+    pub fn ms(self, trial: &Trial) -> Option<f64> {
         let kinds = trial.operations_of(self.kind);
         let mut kinds = kinds.map(|it| if self.is_service { &it.service } else { &it.response });
         let mut all = Cow::Borrowed(kinds.next()?);
@@ -199,7 +199,7 @@ impl Timing<'_> {
 }
 
 /// For how many seconds the average client of a closed loop has stalled.
-pub(super) fn stalled_s(trial: &TrialRecord) -> f64 {
+pub(super) fn stalled_s(trial: &Trial) -> f64 {
     let Mode::Closed { outstanding } = trial.cell.mode else { return 0.0 };
     let impacts = trial.faults.iter().filter_map(|fault| fault.impact.as_ref());
     let of_faults_s = impacts.fold(0.0, |sum, it| sum + it.stalled_s);
@@ -207,7 +207,7 @@ pub(super) fn stalled_s(trial: &TrialRecord) -> f64 {
 }
 
 /// In seconds, of all clients together. The median tells what is usual.
-fn stalls_of_any_cause(trial: &TrialRecord, outstanding: u32) -> f64 {
+fn stalls_of_any_cause(trial: &Trial, outstanding: u32) -> f64 {
     let (mut busy_us, mut stalled_us, mut lost) = (0.0, 0.0, 0.0);
     for all in &trial.operations {
         let least_us = (10 * all.response.value_at_quantile(0.5)).max(STALL_US.into());
@@ -225,26 +225,26 @@ fn stalls_of_any_cause(trial: &TrialRecord, outstanding: u32) -> f64 {
     stalled_us / 1e6 + if are_slow { rest_s.min(lost * LONGEST_FAILURE_S) } else { 0.0 }
 }
 
-pub(crate) fn has_lost_writes(trial: &TrialRecord) -> bool {
+pub(crate) fn has_lost_writes(trial: &Trial) -> bool {
     Metric::from(LOST_WRITES).of(trial) > Some(0.0)
 }
 
 /// A write that a read of all replicas has missed is certainly gone.
-pub(crate) fn proves_a_loss(trial: &TrialRecord) -> bool {
+pub(crate) fn proves_a_loss(trial: &Trial) -> bool {
     let reads_all = trial.cell.r == trial.cell.n && !trial.sloppy;
     reads_all && matches!(trial.judged.hidden, Some(Hidden::Missed(1..)))
 }
 
-fn reads(trial: &TrialRecord) -> impl Iterator<Item = &OperationResult> {
+fn reads(trial: &Trial) -> impl Iterator<Item = &OperationResult> {
     trial.operations_of("read").chain(trial.operations_of("read_modify_write"))
 }
 
-pub(super) fn not_found(trial: &TrialRecord) -> Option<f64> {
+pub(super) fn not_found(trial: &Trial) -> Option<f64> {
     let all: u64 = reads(trial).map(|all| all.outcomes.acknowledged).sum();
     Some(reads(trial).map(|all| all.outcomes.not_found).sum::<u64>() as f64 / all.max(1) as f64)
 }
 
-pub(super) fn overlap(trial: &TrialRecord) -> Option<f64> {
+pub(super) fn overlap(trial: &Trial) -> Option<f64> {
     let has_stale = trial.measure(STALE_READS_SHARE.name).is_some_and(|it| it.value > 0.0);
     if has_stale || !trial.overlaps() || trial.judged.stale_in_warm_up.is_some() {
         return Some(0.0);
@@ -252,7 +252,7 @@ pub(super) fn overlap(trial: &TrialRecord) -> Option<f64> {
     (!none_succeeded(trial, "write") && !none_succeeded(trial, "read")).then_some(1.0)
 }
 
-fn none_succeeded(trial: &TrialRecord, kind: &str) -> bool {
+fn none_succeeded(trial: &Trial, kind: &str) -> bool {
     trial.operations_of(kind).filter_map(|it| failed([it])).reduce(f64::min) == Some(1.0)
 }
 

@@ -4,7 +4,7 @@ use super::definition::Standing;
 use super::recorded::{self, NOT_FOUND_SHARE, STALE_READS_SHARE};
 use super::{Definition, Direction, Metric, Scale, Unit, computed};
 use crate::collect::distinct;
-use crate::record::{ALL, ALL_KINDS, Quantity, TrialRecord, is_kind_name, is_metric_name};
+use crate::record::{ALL, ALL_KINDS, Quantity, Trial, is_kind_name, is_metric_name};
 use crate::words::did_you_mean;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{LazyLock, PoisonError, RwLock};
@@ -61,7 +61,6 @@ static ADDED: RwLock<Vec<Metric>> = RwLock::new(Vec::new());
 
 /// Why a metric was not registered.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum RegistryError {
     #[error("invalid metric name `{0}`; allowed: lower-case letters, digits and `_`")]
     InvalidName(String),
@@ -171,12 +170,12 @@ impl From<Quantity> for Metric {
     }
 }
 
-fn recorded_in(trials: &[TrialRecord], all: impl Iterator<Item = Metric>) -> Vec<Metric> {
+fn recorded_in(trials: &[Trial], all: impl Iterator<Item = Metric>) -> Vec<Metric> {
     all.filter(|metric| trials.iter().any(|it| metric.is_recorded(it))).collect()
 }
 
 /// Every metric that some trial has, and that can rank choices.
-pub(crate) fn listed(trials: &[TrialRecord]) -> Vec<Metric> {
+pub(crate) fn listed(trials: &[Trial]) -> Vec<Metric> {
     let BuiltIn { usual, recorded, computed, .. } = &*BUILT_IN;
     let mut all = usual.to_vec();
     for kind in ALL_KINDS.iter().chain([&ALL]) {
@@ -195,14 +194,14 @@ pub(crate) fn listed(trials: &[TrialRecord]) -> Vec<Metric> {
 }
 
 /// The registered metrics among the trials' measures, and the added ones that they have.
-pub(crate) fn measured(trials: &[&TrialRecord]) -> Vec<Metric> {
+pub(crate) fn measured(trials: &[&Trial]) -> Vec<Metric> {
     let names = distinct(trials.iter().flat_map(|it| &it.measures).map(|it| it.name.as_str()));
     let added = added().into_iter().filter(|of| trials.iter().any(|it| of.is_recorded(it)));
     distinct(names.into_iter().filter_map(|name| Metric::parse(name).ok()).chain(added))
 }
 
 /// The main metrics of each value of `measure` that the trials have.
-pub(crate) fn headlines(trials: &[TrialRecord]) -> Vec<Metric> {
+pub(crate) fn headlines(trials: &[Trial]) -> Vec<Metric> {
     use recorded::*;
     let all = [
         FRESH_AT_ONCE_SHARE,

@@ -3,7 +3,7 @@
 use super::definition::{Digits, Phrase};
 use super::{Estimate, Metric, Unit};
 use crate::number;
-use crate::record::{Measure, TrialRecord};
+use crate::record::{Measure, Trial};
 
 impl Metric {
     /// The name in words: `read p99`, `CPU per operation`.
@@ -132,8 +132,8 @@ impl Metric {
 
     /// What to say in place of medians that are all 0, if some trial had more, calm or not:
     /// `up to 1 key in 2 of 5 trials`.
-    pub(crate) fn seldom(&self, medians: &[f64], trials: &[&TrialRecord]) -> Option<String> {
-        let seen = |it: &&TrialRecord| self.of(it).or(self.may_hide(it).then_some(0.0));
+    pub(crate) fn seldom(&self, medians: &[f64], trials: &[&Trial]) -> Option<String> {
+        let seen = |it: &&Trial| self.of(it).or(self.may_hide(it).then_some(0.0));
         let all: Vec<f64> = trials.iter().filter_map(seen).collect();
         let some = all.iter().filter(|value| **value > 0.0).count();
         let most = self.show(number::spread(&all)?.1);

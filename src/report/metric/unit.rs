@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// The unit of a metric or a setting. Files hold its symbol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "String", into = "String")]
-#[non_exhaustive]
 pub enum Unit {
     #[default]
     None,
@@ -44,7 +43,7 @@ impl Unit {
         }
     }
 
-    pub fn symbol(&self) -> String {
+    pub(crate) fn symbol(&self) -> String {
         match self {
             Unit::None => String::new(),
             Unit::Share => "share".into(),

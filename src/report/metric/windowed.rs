@@ -3,7 +3,7 @@
 use super::definition::Source;
 use super::{Definition, Metric, Timing};
 use crate::number;
-use crate::record::{ALL, Span, TrialRecord, Value, Window};
+use crate::record::{ALL, Span, Trial, Value, Window};
 
 pub(super) const ALLOWED: &str = "allowed: a response time, `rate` or `failed`, with whole \
     seconds such as `read.p99@10-20s`, or `read.p99@worst-5s` for every window";
@@ -38,19 +38,19 @@ impl Metric {
         if let Source::Window(_, span) = self.0.source { Some(span) } else { None }
     }
 
-    fn windows<'a>(&'a self, span: Span, trial: &'a TrialRecord) -> Vec<Window<'a>> {
+    fn windows<'a>(&'a self, span: Span, trial: &'a Trial) -> Vec<Window<'a>> {
         let (kind, all) = (self.kind().unwrap_or(ALL), span.windows(trial.measured_s));
         all.into_iter().map(|seconds| Window { trial, kind, seconds }).collect()
     }
 
     /// The operations in its median window. None if it has no window in this trial.
-    pub(crate) fn operations_per_window(&self, trial: &TrialRecord) -> Option<f64> {
+    pub(crate) fn operations_per_window(&self, trial: &Trial) -> Option<f64> {
         let each = self.windows(self.window()?, trial).into_iter().filter_map(|it| it.due());
         number::median(&Vec::from_iter(each.map(|it| it.count() as f64)))
     }
 
     /// Its worst value in the windows of a span.
-    pub(super) fn over(&self, span: Span, trial: &TrialRecord) -> Value {
+    pub(super) fn over(&self, span: Span, trial: &Trial) -> Value {
         let each = Vec::from_iter(self.windows(span, trial).iter().map(|it| self.within(it)));
         let worse = if self.higher_is_better() { f64::min } else { f64::max };
         match each.iter().filter_map(|it| it.low()).reduce(worse) {
@@ -83,7 +83,7 @@ mod tests {
 
     /// Each of five seconds has 100 reads of 1 ms. Those of the third take 2 ms. The fifth has
     /// 50 more, which fail long after it.
-    fn trial() -> TrialRecord {
+    fn trial() -> Trial {
         let matrix =
             Matrix { levels: &[(2, 2)], workloads: &["a"], rates: &[9.0], repeats: 1, seconds: 5 };
         let (mut trial, mut recorder) = (sample::trials(&matrix).remove(0), DueRecorder::default());

@@ -69,7 +69,7 @@ fn render(
     table: &MainTable,
     plots: &[Plot],
 ) -> Result<String, minijinja::Error> {
-    let (run, answer) = (summary.record(), &summary.answer);
+    let (run, answer) = (summary.run(), &summary.answer);
     let tradeoff = Tradeoff::asked(run);
     let (groups, names) = (cells::groups(&run.trials), Names::of(&run.trials));
     let ledger = ledger::bars(&groups, &names);
@@ -78,10 +78,10 @@ fn render(
     let page = Page {
         info: &run.info,
         answer,
-        headline: &summary.headline,
-        cases: &summary.table,
+        headline: &summary.answer.headline,
+        cases: &summary.answer.table,
         ruled_out: summary.first_ruled_out("in the main table"),
-        warnings: &summary.warnings,
+        warnings: &summary.answer.warnings,
         command: summary.command(),
         table,
         plots,
@@ -126,10 +126,10 @@ fn pieces(text: &str) -> Vec<String> {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use crate::record::RunRecord;
+    use crate::record::Run;
     use crate::sample::{self, Matrix};
 
-    fn page(change: impl Fn(&mut RunRecord)) -> String {
+    fn page(change: impl Fn(&mut Run)) -> String {
         let trials = sample::trials(&Matrix {
             levels: &[(1, 1), (2, 2), (3, 3)],
             workloads: &["ycsb_a"],
@@ -137,7 +137,7 @@ mod tests {
             repeats: 3,
             seconds: 3,
         });
-        let mut run = RunRecord::new(sample::info(), trials);
+        let mut run = Run::new(sample::info(), trials);
         change(&mut run);
         let summary = sample::summary(run);
         render(&summary, &MainTable::of(&summary.overview()), &[]).unwrap()

@@ -3,7 +3,7 @@
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number;
-use crate::record::{Aliases, Mode, RunRecord, SIMULATION, TrialRecord};
+use crate::record::{Aliases, Mode, Run, SIMULATION, Trial};
 use crate::summary::Summary;
 use crate::tables::cell_tables::achieved;
 use crate::tables::hosts::Hosts;
@@ -21,9 +21,9 @@ pub fn comparisons(summary: &Summary) -> Vec<String> {
         let all = [case.answer.sentence.clone()].into_iter().chain(lines(&case.answer));
         Vec::from_iter(all.map(|it| format!("{}: {it}", case.name)))
     };
-    match summary.cases.is_empty() {
+    match summary.answer.cases.is_empty() {
         true => lines(&summary.answer),
-        false => summary.cases.iter().flat_map(of_case).collect(),
+        false => summary.answer.cases.iter().flat_map(of_case).collect(),
     }
 }
 
@@ -59,7 +59,7 @@ fn fact(name: &str, text: String, mind: impl Into<String>) -> Fact {
 }
 
 /// What was the same for all choices.
-pub fn fairness(run: &RunRecord, hosts: &Hosts) -> Vec<Fact> {
+pub(crate) fn fairness(run: &Run, hosts: &Hosts) -> Vec<Fact> {
     let provenance = &run.info.provenance;
     let mut facts = Vec::new();
     if !run.info.setup.is_empty() {
@@ -134,10 +134,10 @@ pub fn hosts(hosts: &Hosts) -> Sheet {
 }
 
 /// Each trial that something disturbed.
-pub fn disturbed(run: &RunRecord) -> Vec<Fact> {
+pub fn disturbed(run: &Run) -> Vec<Fact> {
     let names = Names::of(&run.trials);
     let trials = run.trials.iter().filter(|trial| trial.is_disturbed());
-    let line = |trial: &TrialRecord| {
+    let line = |trial: &Trial| {
         let load = cells::load_name(trial.cell.mode);
         let cell = format!("{}, {} {load}", names.line(&trial.cell), trial.cell.workload);
         fact(&format!("Trial {}", trial.id), trial.disturbances().join("; "), cell)
@@ -146,7 +146,7 @@ pub fn disturbed(run: &RunRecord) -> Vec<Fact> {
 }
 
 /// What the stores promise.
-pub fn promises(run: &RunRecord) -> Sheet {
+pub fn promises(run: &Run) -> Sheet {
     let Promises { headings, rows } = stores::promises(run);
     Sheet { headings, rows }
 }
@@ -158,7 +158,7 @@ fn load_name(group: &Group<'_>) -> String {
 }
 
 /// Medians of every cell, with the smallest and the largest repeat.
-pub fn cells(run: &RunRecord) -> Sheet {
+pub fn cells(run: &Run) -> Sheet {
     let names = Names::of(&run.trials);
     let groups = cells::groups(&run.trials);
     let range = |values: &[f64]| match (number::median(values), number::spread(values)) {
@@ -192,13 +192,13 @@ pub fn cells(run: &RunRecord) -> Sheet {
 }
 
 /// What clients saw of each fault.
-pub fn faults(run: &RunRecord) -> Sheet {
+pub fn faults(run: &Run) -> Sheet {
     let (headings, rows) = fault_table::sheet(&cells::groups(&run.trials), &Names::of(&run.trials));
     Sheet { headings, rows }
 }
 
 /// What `measure` asked for, a row for each cell.
-pub fn measures(run: &RunRecord) -> Sheet {
+pub fn measures(run: &Run) -> Sheet {
     let names = Names::of(&run.trials);
     let groups = cells::groups(&run.trials);
     let kinds = measure_tables::kinds(&run.trials);

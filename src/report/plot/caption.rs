@@ -7,7 +7,7 @@ use super::{Kind, Whiskers};
 use crate::collect::{distinct, grouped};
 use crate::metric::{Metric, Unit};
 use crate::number;
-use crate::record::{BACKEND_LABEL, RunInfo, SIMULATION, Span, TrialRecord};
+use crate::record::{BACKEND_LABEL, RunInfo, SIMULATION, Span, Trial};
 use crate::tidy::{Column, Grain, Table};
 use crate::words::sentence_case;
 
@@ -169,7 +169,7 @@ fn of_metric(marker: &Marker<'_>, metric: &Column) -> Vec<String> {
     let sources =
         distinct(cells.iter().flatten().filter_map(|it| Some(&metric.predicted(it)?.source)));
     let sources = sources.into_iter().filter(|_| marker.query.kind != Kind::Tradeoff);
-    let cause = |cell: &Vec<&TrialRecord>| {
+    let cause = |cell: &Vec<&Trial>| {
         let found = metric.metric.as_ref()?.estimate(cell)?;
         let effect = match found.is_lower_bound {
             _ if !is_drawn(&found) || marker.query.kind == Kind::Tradeoff => "Not drawn",
@@ -202,7 +202,7 @@ fn failures(marker: &Marker<'_>, chart: &mut Chart) -> Option<String> {
         std::collections::HashMap::<_, _>::from_iter(marker.cells.iter().map(|it| (it[0], it)));
     for curve in chart.marks.chunk_by(|a, b| (a.row, a.metric) == (b.row, b.metric)) {
         let kind = marker.query.y[curve[0].metric].header.name.as_str();
-        let failed = |trial: &TrialRecord| match kind {
+        let failed = |trial: &Trial| match kind {
             _ if !marker.query.window.is_empty() => Some(marker.failed_within(trial, kind)),
             "all" => Metric::failed().value(trial),
             kind => Metric::failed_of(kind).value(trial),
@@ -224,8 +224,8 @@ fn failures(marker: &Marker<'_>, chart: &mut Chart) -> Option<String> {
 
 /// Operations that were still waiting at the end are in no interval. Their count is a lower bound,
 /// since the intervals also include failed requests of the warm-up.
-fn failed_later(trials: &[&TrialRecord]) -> Option<String> {
-    let later = |trial: &&TrialRecord| {
+fn failed_later(trials: &[&Trial]) -> Option<String> {
+    let later = |trial: &&Trial| {
         let kinds = trial.operations.iter().map(|all| {
             let drawn = trial.series.iter().filter(|it| it.kind == all.kind);
             let drawn = drawn.map(|it| it.failed + it.unknown).sum();

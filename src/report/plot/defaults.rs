@@ -6,7 +6,7 @@ use super::{Description, Kind, Scale};
 use crate::collect::{distinct, grouped};
 use crate::metric::recorded::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR};
 use crate::metric::{self, Metric};
-use crate::record::{BACKEND_LABEL, RunRecord, TrialRecord, deciding};
+use crate::record::{BACKEND_LABEL, Run, Trial, deciding};
 use crate::store::files::{self, file_name};
 use crate::store::intervals;
 use crate::summary::Summary;
@@ -30,7 +30,7 @@ pub(super) struct Wanted {
 
 struct Defaults<'a> {
     table: &'a Table<'a>,
-    run: &'a RunRecord,
+    run: &'a Run,
     rows: Vec<usize>,
     /// The axes that vary and describe a load, as opposed to a choice.
     loads: Vec<&'a Setting>,
@@ -39,7 +39,7 @@ struct Defaults<'a> {
 
 /// The figures that may answer the question, the best first, and all others.
 pub(super) fn of(table: &Table<'_>, summary: &Summary) -> (Vec<Description>, Vec<Wanted>) {
-    let (run, rows) = (summary.record(), Vec::from_iter(0..table.records.len()));
+    let (run, rows) = (summary.run(), Vec::from_iter(0..table.records.len()));
     let first = &run.trials[0].cell;
     let is_load = |axis: &&Setting| {
         let mut changed = first.clone();
@@ -58,7 +58,7 @@ pub(super) fn of(table: &Table<'_>, summary: &Summary) -> (Vec<Description>, Vec
 }
 
 /// Whether a rate search chose its values.
-fn is_searched(run: &RunRecord, setting: &Setting) -> bool {
+fn is_searched(run: &Run, setting: &Setting) -> bool {
     run.info.searched && setting.axis == "load"
 }
 
@@ -151,11 +151,11 @@ impl Defaults<'_> {
 
     /// The lowest rate by which every curve has had a saturated trial, if a higher one was tried.
     fn saturating_rate(&self) -> Option<f64> {
-        let curve = |trial: &&TrialRecord| {
+        let curve = |trial: &&Trial| {
             let cell = &trial.cell;
             (cell.workload.clone(), cell.labels.clone(), [cell.n, cell.r, cell.w])
         };
-        let lowest = |trials: Vec<&TrialRecord>| {
+        let lowest = |trials: Vec<&Trial>| {
             let saturated = trials.into_iter().filter(|it| it.saturated);
             saturated.map(offered).fold(f64::INFINITY, f64::min)
         };
@@ -319,7 +319,7 @@ impl Defaults<'_> {
         Vec::from_iter(is_partitioned.then_some(figure))
     }
 
-    fn changes_over_time(&self, trial: &TrialRecord) -> bool {
+    fn changes_over_time(&self, trial: &Trial) -> bool {
         let spec = &self.table.sources[0].spec;
         let listed = spec["matrix"]["workload"].as_array().into_iter().flatten();
         let has_stages = listed.chain([&spec["workload"]]).any(|it| it["later"].get(0).is_some());
@@ -327,7 +327,7 @@ impl Defaults<'_> {
     }
 
     /// Old runs lack the histograms for percentiles near a fault.
-    fn latencies_over_time(&self, trial: &TrialRecord) -> &'static [&'static str] {
+    fn latencies_over_time(&self, trial: &Trial) -> &'static [&'static str] {
         let folder = self.table.sources[0].dir.join(files::TRIALS).join(&trial.id);
         if folder.join(intervals::FILES[0]).is_file() { &["p99", "p50"] } else { &["max"] }
     }
@@ -388,16 +388,15 @@ impl Defaults<'_> {
     }
 }
 
-fn served_kinds<'a>(trials: &[&'a TrialRecord]) -> Vec<&'a str> {
+fn served_kinds<'a>(trials: &[&'a Trial]) -> Vec<&'a str> {
     let operations = trials.iter().flat_map(|it| &it.operations);
     distinct(operations.filter(|it| !it.response.is_empty()).map(|it| it.kind.as_str()))
 }
 
 /// At the last load, by failed operations and then by p99. Of two in the middle, the worse one.
-fn median_trial<'a>(trials: &[&'a TrialRecord]) -> &'a TrialRecord {
+fn median_trial<'a>(trials: &[&'a Trial]) -> &'a Trial {
     let mode = trials[trials.len() - 1].cell.mode;
-    let at_load: Vec<&TrialRecord> =
-        trials.iter().copied().filter(|it| it.cell.mode == mode).collect();
+    let at_load: Vec<&Trial> = trials.iter().copied().filter(|it| it.cell.mode == mode).collect();
     let mut trials = deciding(&at_load);
     trials.sort_by_cached_key(|trial| {
         let p99 = trial.operations.iter().map(|it| it.response.value_at_quantile(0.99)).max();
@@ -406,6 +405,6 @@ fn median_trial<'a>(trials: &[&'a TrialRecord]) -> &'a TrialRecord {
     trials[trials.len() / 2]
 }
 
-fn failed(trial: &TrialRecord) -> u64 {
+fn failed(trial: &Trial) -> u64 {
     trial.operations.iter().map(|it| it.outcomes.failed + it.outcomes.unknown).sum()
 }

@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 /// A figure, in terms of the columns of the tidy table.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Description {
     /// Name of its files in `plots/`. Default: `answer` for the first figure, then `figure-2` and
     /// so on.
@@ -82,7 +81,6 @@ pub struct Description {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Kind {
     /// Markers joined by lines.
     #[default]
@@ -105,7 +103,6 @@ pub enum Kind {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Scale {
     Linear,
     Log,
@@ -113,7 +110,6 @@ pub enum Scale {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Whiskers {
     /// From the lowest to the highest trial.
     #[default]

@@ -4,15 +4,12 @@ use crate::error::ReportError;
 
 /// `field` is a field of [`Description`](super::Description) as YAML spells it, or `out`.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum PlotError {
     /// The description is wrong for any run.
     #[error("{field}: {message}")]
-    #[non_exhaustive]
     Invalid { field: &'static str, message: String },
     /// The description does not suit these runs.
     #[error("{field}: {message}")]
-    #[non_exhaustive]
     Unsuited { field: &'static str, message: String },
     #[error(transparent)]
     File(#[from] ReportError),

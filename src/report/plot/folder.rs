@@ -54,7 +54,7 @@ pub(crate) fn draw_run(
     let folder = summary.dir.join(files::PLOTS);
     std::fs::create_dir_all(&folder).map_err(ReportError::io("create", &folder))?;
     let (figures, mut warnings) = prepare(table, summary)?;
-    let provenance = caption::provenance(&summary.record().info);
+    let provenance = caption::provenance(&summary.run().info);
     let all = if summary.presentation.selection == Selection::All { " --all-trials" } else { "" };
     let plots = figures.into_par_iter().map(|Prepared { name, wanted, chart, figure }| {
         files::write_whole(&folder.join(format!("{name}.csv")), &chart.csv())?;

@@ -9,7 +9,7 @@ use crate::collect::{distinct, grouped};
 use crate::error::ReportError;
 use crate::metric::Estimate;
 use crate::number;
-use crate::record::{Aliases, TrialRecord};
+use crate::record::{Aliases, Trial};
 use crate::tidy::{
     Column, Grain, Header, Level, Row, Setting, Table, amount, last_percentile, operations,
 };
@@ -273,7 +273,7 @@ impl Marker<'_> {
         Ok(marks)
     }
 
-    fn of_trials(&self, mut mark: Mark, trials: &[&TrialRecord]) -> Mark {
+    fn of_trials(&self, mut mark: Mark, trials: &[&Trial]) -> Mark {
         let estimate = |it: &Column| {
             let estimate = it.metric.as_ref()?.estimate(trials)?;
             let reading = Reading::of(&estimate, self.whiskers, it.header.scale());
@@ -381,7 +381,7 @@ fn with_node(series: &str, node: &str) -> String {
     Vec::from_iter([series, node].into_iter().filter(|it| !it.is_empty())).join(", ")
 }
 
-fn exceeds_sample(metric: &Column, trials: &[&TrialRecord]) -> bool {
+fn exceeds_sample(metric: &Column, trials: &[&Trial]) -> bool {
     let Some(figure) = &metric.metric else { return false };
     let counted = figure.counted(trials);
     mostly_exceeds(metric, counted.iter().filter_map(|it| Some(operations(it, figure.kind()?))))
@@ -399,7 +399,7 @@ pub(super) fn is_drawn(estimate: &Estimate) -> bool {
 }
 
 /// What had not ended in some trial, if that makes the metric too low.
-pub(super) fn unfinished(metric: &Column, trials: &[&TrialRecord]) -> Option<String> {
+pub(super) fn unfinished(metric: &Column, trials: &[&Trial]) -> Option<String> {
     let figure = metric.metric.as_ref()?;
     figure.counted(trials).iter().find_map(|it| figure.censoring(it))
 }

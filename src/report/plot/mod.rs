@@ -20,7 +20,7 @@
 //!   symbols; any other character gives a warning.
 
 mod amplification;
-pub(crate) mod amplification_data;
+pub mod amplification_data;
 mod annotations;
 mod axis;
 mod caption;
@@ -58,7 +58,7 @@ pub(crate) use folder::{Plot, draw_run};
 use crate::error::ReportError;
 use crate::record::{Cell, Selection};
 use crate::store::files;
-use crate::store::reader::read_record;
+use crate::store::reader::read;
 use crate::tidy::{Place, Settings, Source, Table};
 use crate::verdict::capacity::search_merit;
 use std::io::Read;
@@ -70,7 +70,6 @@ const NAME_LENGTH: usize = 160;
 
 /// What [`draw`] says about its figure.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Drawn {
     pub caption: String,
     /// The CSV file with the plotted numbers.
@@ -102,18 +101,18 @@ pub fn draw(
     };
     let numbers = out.with_extension("csv");
     check_replaceable(&numbers)?;
-    let mut read = Vec::new();
+    let mut found = Vec::new();
     for same in crate::collect::grouped(runs, |it| it.canonicalize().unwrap_or(it.to_path_buf())) {
-        let mut run = read_record(same[0])?;
+        let mut run = read(same[0])?;
         let admitted = selection.admit(&mut run);
         crate::tidy::sort(&mut run.trials);
         crate::verdict::complete(&mut run);
-        read.push((same[0], run, admitted));
+        found.push((same[0], run, admitted));
     }
-    if read.is_empty() {
+    if found.is_empty() {
         return Err(PlotError::invalid("runs", "found none; allowed: one or more folders"));
     }
-    let sources = read.iter().map(|(dir, run, admitted)| Source::new(dir, run, admitted.clone()));
+    let sources = found.iter().map(|(dir, run, admitted)| Source::new(dir, run, admitted.clone()));
     let chart =
         marks::chart(&Table::of(sources.collect::<Result<_, _>>()?, search_merit), description)?;
     let figure = layout::figure(&chart, description)?;

@@ -4,7 +4,7 @@ use super::filter::Filter;
 use super::marks::Marker;
 use crate::error::ReportError;
 use crate::metric::Unit;
-use crate::record::{Latencies, Span, TrialRecord, Window, growing_histogram};
+use crate::record::{Latencies, Span, Trial, Window, growing_histogram};
 use crate::tidy::{Grain, Level, Row, seconds};
 use quorate_checks::latencies::add;
 
@@ -42,16 +42,12 @@ impl Marker<'_> {
         (to - from == seconds.len() as u64).then_some(Span::Within { from, to })
     }
 
-    fn windows<'a>(
-        &'a self,
-        trial: &'a TrialRecord,
-        kind: &'a str,
-    ) -> impl Iterator<Item = Window<'a>> {
+    fn windows<'a>(&'a self, trial: &'a Trial, kind: &'a str) -> impl Iterator<Item = Window<'a>> {
         self.seconds(trial.measured_s).map(move |it| Window { trial, kind, seconds: it..it + 1 })
     }
 
     /// The response times of a kind within the window.
-    pub(super) fn latencies(&self, trial: &TrialRecord, kind: &str) -> Latencies {
+    pub(super) fn latencies(&self, trial: &Trial, kind: &str) -> Latencies {
         let mut all = growing_histogram();
         for part in self.windows(trial, kind).filter_map(|it| it.due()) {
             add(&mut all, &part.acknowledged).expect("the sum grows as needed");
@@ -60,7 +56,7 @@ impl Marker<'_> {
     }
 
     /// The share of the operations of a kind that failed within the window.
-    pub(super) fn failed_within(&self, trial: &TrialRecord, kind: &str) -> f64 {
+    pub(super) fn failed_within(&self, trial: &Trial, kind: &str) -> f64 {
         let each = self.windows(trial, kind).filter_map(|it| it.due());
         let (lost, all) = each.fold((0, 0), |sum, it| (sum.0 + it.lost, sum.1 + it.count()));
         lost as f64 / all.max(1) as f64

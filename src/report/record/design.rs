@@ -1,12 +1,10 @@
-//! The settings of an experiment that bear on its verdict, and that [`RunInfo`](super::RunInfo)
-//! cannot hold. A run has them in its `spec.yaml`.
+//! The settings of an experiment that bear on its verdict. A run has them in its `spec.yaml`.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Design {
     /// The settings whose values each get their own answer.
     pub for_each: Axes,
@@ -20,7 +18,7 @@ pub struct Design {
 }
 
 impl Design {
-    /// From an experiment file. A program that writes runs may put anything there.
+    /// From an experiment file. The default if that is invalid.
     pub fn of(spec: &serde_json::Value) -> Design {
         Design::deserialize(spec).unwrap_or_default()
     }
@@ -39,7 +37,6 @@ impl Design {
 /// The name of a setting, or a list of them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged, expecting = "no axis; allowed: the name of one, or a list of names")]
-#[non_exhaustive]
 pub enum Axes {
     One(String),
     All(Vec<String>),
@@ -63,7 +60,6 @@ impl Default for Axes {
 /// The limits and the precision of the search for `highest: rate`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Search {
     /// The lowest rate to offer, in operations per second.
     #[schemars(range(min = 1, max = 10_000_000))]

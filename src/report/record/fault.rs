@@ -1,4 +1,4 @@
-//! The kind of a fault, which `trial.json` records beside its label. Only the kind decides.
+//! The faults of a trial. `trial.json` records the kind beside the label. Only the kind decides.
 //!
 //! ```json
 //! {"what": "disk slow lying", "kind": {"name": "disk", "effects": ["ignores_syncs"]}}
@@ -6,13 +6,51 @@
 //!
 //! Checks ask for effects, not for names. So they also judge a kind that was added after them.
 
-use super::FaultWindow;
+use super::Impact;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+/// A fault that was injected during the trial.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(from = "SavedWindow")]
+pub struct FaultWindow {
+    pub what: String,
+    pub node: String,
+    /// Seconds since the measured phase began.
+    pub from_s: f64,
+    pub to_s: f64,
+    /// None: there was no load.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub impact: Option<Impact>,
+    pub kind: FaultKind,
+}
+
+impl FaultWindow {
+    /// Stands behind the node of a join or a leave that outlasted its trial.
+    pub const NOT_ENDED: &str = " (not ended)";
+    pub const POWER_CUT: &str = "power cut";
+}
+
+/// A fault in `trial.json`. Results up to 0.3 have no kind.
+#[derive(Deserialize)]
+struct SavedWindow {
+    what: String,
+    node: String,
+    from_s: f64,
+    to_s: f64,
+    impact: Option<Impact>,
+    kind: Option<FaultKind>,
+}
+
+impl From<SavedWindow> for FaultWindow {
+    fn from(SavedWindow { what, node, from_s, to_s, impact, kind }: SavedWindow) -> Self {
+        let kind = kind.unwrap_or_else(|| FaultKind::of_label(&what, &node));
+        FaultWindow { what, node, from_s, to_s, impact, kind }
+    }
+}
+
 /// What a fault is, and what it did.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FaultKind {
     pub name: FaultName,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -22,7 +60,6 @@ pub struct FaultKind {
 /// A fault's word in an experiment file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum FaultName {
     Pause,
     Kill,
@@ -42,7 +79,6 @@ pub enum FaultName {
 /// A consequence of a fault that some check must allow for.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum FaultEffect {
     /// The node's process ends, gracefully or not.
     EndsNode,
@@ -85,10 +121,8 @@ impl FaultKind {
         self.effects.contains(&effect)
     }
 
-    /// The kind of a fault that was recorded without one: by a release up to 0.3, or by a program
-    /// that fills in a [`FaultWindow`] itself. Nothing else may interpret a label.
-    pub fn of_label(fault: &FaultWindow) -> Self {
-        let label = fault.what.as_str();
+    /// The kind of a fault that was recorded without one. Nothing else may interpret a label.
+    pub fn of_label(label: &str, node: &str) -> Self {
         let word = label.split(' ').next().unwrap_or_default();
         let kind = match label {
             FaultWindow::POWER_CUT => Self::new(FaultName::Kill),
@@ -100,19 +134,7 @@ impl FaultKind {
             ),
         };
         kind.with(label.contains("lying").then_some(FaultEffect::IgnoresSyncs))
-            .with(fault.node.ends_with(FaultWindow::NOT_ENDED).then_some(FaultEffect::Unfinished))
-    }
-}
-
-impl FaultWindow {
-    /// Whether its label names a kill.
-    pub fn is_kill(&self) -> bool {
-        FaultKind::of_label(self).has(FaultEffect::Kills)
-    }
-
-    /// Whether its label names a kill or a stop.
-    pub fn ends_a_node(&self) -> bool {
-        FaultKind::of_label(self).has(FaultEffect::EndsNode)
+            .with(node.ends_with(FaultWindow::NOT_ENDED).then_some(FaultEffect::Unfinished))
     }
 }
 
@@ -141,10 +163,10 @@ mod tests {
             ("leave", "n4", FaultName::Leave, vec![RemovesNode]),
             ("flood", "n1", other, vec![]),
         ] {
-            let (what, node) = (what.to_string(), node.to_string());
-            let fault = FaultWindow { what, node, from_s: 0.0, to_s: 1.0, impact: None };
+            let saved = serde_json::json!({"what": what, "node": node, "from_s": 0, "to_s": 1});
+            let fault: FaultWindow = serde_json::from_value(saved).unwrap();
             let expected = FaultKind { name, effects: effects.into_iter().collect() };
-            assert_eq!(FaultKind::of_label(&fault), expected, "{}", fault.what);
+            assert_eq!(fault.kind, expected, "{what}");
         }
     }
 

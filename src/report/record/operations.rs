@@ -1,6 +1,6 @@
 //! Kinds of operation, and percentiles of their latencies.
 
-use super::{Latencies, OperationResult, Trial, TrialRecord, usage};
+use super::{Latencies, OperationResult, Trial, usage};
 use crate::collect::distinct;
 use quorate_checks::latencies::quantile;
 
@@ -29,7 +29,7 @@ pub(crate) fn is_kind_name(word: &str) -> bool {
 }
 
 /// The kinds of operation of these trials, in the order of first appearance.
-pub(crate) fn kinds_of(trials: &[&TrialRecord]) -> Vec<String> {
+pub(crate) fn kinds_of(trials: &[&Trial]) -> Vec<String> {
     let operations = trials.iter().flat_map(|trial| &trial.operations);
     distinct(operations.map(|operation| operation.kind.clone()))
 }
@@ -66,7 +66,7 @@ impl Trial {
 
     /// Whether more than one operation in ten was not acknowledged, or nearly all of one kind,
     /// unless a backlog alone explains that.
-    pub fn is_failing(&self) -> bool {
+    pub(crate) fn is_failing(&self) -> bool {
         let outcomes = || self.operations.iter().map(|operation| &operation.outcomes);
         let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
         // What waits in vain for its deadline looks like a backlog, although all else is quick.

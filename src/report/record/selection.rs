@@ -4,7 +4,7 @@
 //! or an interruption. Late sends do not. A store that takes all cores causes them itself, so the
 //! trials without them would be its lucky ones.
 
-use super::{Mode, Run, RunRecord, Trial, TrialRecord, at_percentile};
+use super::{Mode, Run, Trial, at_percentile};
 use std::collections::BTreeSet;
 
 /// A load generator is late if it sent 1 % of its requests later than this.
@@ -12,7 +12,6 @@ pub(crate) const LATE_MS: f64 = 2.0;
 
 /// The trials that a report uses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Selection {
     /// Disturbed and interrupted trials count only in cells that have no others.
     #[default]
@@ -30,17 +29,13 @@ impl Selection {
     /// Makes everything that is computed from `run` follow this selection. No file changes.
     /// Returns a warning if that makes disturbed or interrupted trials count.
     pub fn apply(self, run: &mut Run) -> Option<String> {
-        self.admit_each(&mut run.trials).warning()
+        self.admit(run).warning()
     }
 
     /// Takes the marks off the trials that are to count like all others.
-    pub(crate) fn admit(self, run: &mut RunRecord) -> Admitted {
-        self.admit_each(run.trials.iter_mut().map(|it| &mut it.trial))
-    }
-
-    fn admit_each<'a>(self, trials: impl IntoIterator<Item = &'a mut Trial>) -> Admitted {
+    pub(crate) fn admit(self, run: &mut Run) -> Admitted {
         let mut admitted = Admitted::default();
-        for trial in trials.into_iter().filter(|_| self == Selection::All) {
+        for trial in run.trials.iter_mut().filter(|_| self == Selection::All) {
             admitted.disturbed.extend(trial.is_disturbed().then(|| trial.id.clone()));
             admitted.cut.extend(trial.cut.then(|| trial.id.clone()));
             trial.disturbed.clear();
@@ -48,11 +43,6 @@ impl Selection {
         }
         admitted
     }
-}
-
-/// [`Selection::apply`] for all that a run has recorded.
-pub fn admit(selection: Selection, run: &mut RunRecord) -> Option<String> {
-    selection.admit(run).warning()
 }
 
 /// The marks that a selection took off, by trial. Whatever reports a mark must ask here.
@@ -79,9 +69,9 @@ impl Admitted {
 
 /// The trials of one cell that count: those that ran to their end, and of these the undisturbed
 /// ones, where there are any.
-pub(crate) fn deciding<'a>(trials: &[&'a TrialRecord]) -> Vec<&'a TrialRecord> {
-    let best = |trials: &[&'a TrialRecord], is_good: fn(&TrialRecord) -> bool| {
-        let good: Vec<&TrialRecord> = trials.iter().copied().filter(|it| is_good(it)).collect();
+pub(crate) fn deciding<'a>(trials: &[&'a Trial]) -> Vec<&'a Trial> {
+    let best = |trials: &[&'a Trial], is_good: fn(&Trial) -> bool| {
+        let good: Vec<&Trial> = trials.iter().copied().filter(|it| is_good(it)).collect();
         if good.is_empty() { trials.to_vec() } else { good }
     };
     best(&best(trials, |it| !it.cut), |it| !it.is_disturbed())

@@ -13,7 +13,6 @@ const SLACK_S: f64 = 0.01;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "String", into = "String")]
 #[schemars(with = "String", inline)]
-#[non_exhaustive]
 pub enum Span {
     Within {
         from: u64,

@@ -31,6 +31,10 @@ impl StrategyFinding {
 }
 
 impl RunInfo {
+    pub(crate) fn has_broken_strategy(&self) -> bool {
+        self.strategies.iter().any(|it| it.is_broken)
+    }
+
     /// Twelve digits of the program's hash. None in older results.
     pub(crate) fn short_hash(&self) -> Option<&str> {
         self.made_with.get(PROGRAM_HASH)?.get(..12)

@@ -1,10 +1,10 @@
-//! Facts that the released files hold only inside a text. Nothing else may take these apart.
+//! Facts that the files of a run hold only inside a text. Nothing else may take these apart.
 
 use super::{FaultWindow, Measure, ProcessUse, Provenance, RunInfo};
 
 impl Provenance {
     /// Whether the trials differ in when they synchronise.
-    pub fn syncs_differ(&self) -> bool {
+    pub(crate) fn syncs_differ(&self) -> bool {
         self.durability.contains(" or ")
     }
 

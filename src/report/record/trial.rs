@@ -1,14 +1,15 @@
-//! What a run leaves behind: the plain data between the one who measures and the one who shows.
+//! A trial: the plain data between the one who measures and the one who shows.
 //!
 //! The laboratory fills these and hands them over trial by trial; `report/` writes them as files,
 //! reads them back, and draws. Nothing here is computed twice: a redrawn report is the first one.
 
-use super::{Conditions, Judged, MachineUse, Measure, Wanted};
+use super::{
+    Aliases, FaultEffect, FaultWindow, Judged, MachineUse, Measure, SecondHistograms, Value,
+};
 pub use quorate_checks::latencies::{Latencies, latencies};
-use schemars::JsonSchema;
-use serde::{Deserialize, Deserializer, Serialize, de};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt;
+use std::sync::Arc;
 
 // Histograms are skipped by serde: they live in the interval logs beside `trial.json`.
 
@@ -116,10 +117,6 @@ impl Interval {
         count as f64 / self.length_s
     }
 
-    pub fn middle_s(&self) -> f64 {
-        self.second + self.length_s / 2.0
-    }
-
     pub fn end_s(&self) -> f64 {
         self.second + self.length_s
     }
@@ -144,25 +141,6 @@ pub struct ScheduleLag {
     pub lag: Latencies,
     /// Intended but never sent, because the run ended first.
     pub unsent: u64,
-}
-
-/// A fault that was injected during the trial.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct FaultWindow {
-    pub what: String,
-    pub node: String,
-    /// Seconds since the measured phase began.
-    pub from_s: f64,
-    pub to_s: f64,
-    /// None: there was no load.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub impact: Option<Impact>,
-}
-
-impl FaultWindow {
-    /// Stands behind the node of a join or a leave that outlasted its trial.
-    pub const NOT_ENDED: &str = " (not ended)";
-    pub const POWER_CUT: &str = "power cut";
 }
 
 /// What clients saw of a fault, all kinds of operations together.
@@ -219,7 +197,7 @@ pub struct Stage {
     pub lost_writes: Option<u64>,
 }
 
-/// One cell of the matrix, measured once.
+/// One cell of the matrix, measured once. What `trial.json` skips is in the files beside it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Trial {
@@ -288,9 +266,32 @@ pub struct Trial {
     pub visibility: Vec<Visibility>,
     #[serde(default, skip_serializing_if = "Judged::is_empty")]
     pub judged: Judged,
+    /// The values of metrics that were registered at run time, by name. For a report, also those
+    /// that only the whole run tells.
+    #[serde(skip)]
+    pub values: BTreeMap<String, Value>,
+    /// The scheduled rate in each second, if it is not that of the cell throughout.
+    #[serde(skip)]
+    pub offered_per_s: Vec<f64>,
+    /// The attempts in each second, if clients have a timeout or retry.
+    #[serde(skip)]
+    pub attempts_per_s: Vec<f64>,
+    /// When the measured phase began, in milliseconds since 1970. Virtual time begins at 0.
+    #[serde(skip)]
+    pub start_ms: Option<u64>,
+    /// The operations by the second in which they were due, if the trial was read from its files.
+    #[serde(skip)]
+    pub read_seconds: Arc<[SecondHistograms]>,
+    /// Those of its run, if it is part of a report.
+    #[serde(skip)]
+    pub aliases: Aliases,
 }
 
 impl Trial {
+    pub(crate) fn faults_with(&self, effect: FaultEffect) -> impl Iterator<Item = &FaultWindow> {
+        self.faults.iter().filter(move |it| it.kind.effects.contains(&effect))
+    }
+
     pub(crate) fn measure(&self, name: &str) -> Option<&Measure> {
         self.measures.iter().find(|it| it.name == name)
     }
@@ -325,129 +326,6 @@ pub struct Visibility {
     pub expected: f64,
 }
 
-/// A latency that a trial is held against, per kind of operation.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct Target {
-    /// `read`, `update` … or `write` for every kind that writes.
-    pub kind: String,
-    /// Percentile of the response times, such as 99.9.
-    #[serde(deserialize_with = "percentile")]
-    #[schemars(range(min = 1, max = 100))]
-    pub percentile: f64,
-    /// The response time at that percentile must be below this.
-    #[schemars(extend("exclusiveMinimum" = 0))]
-    pub below_ms: f64,
-}
-
-/// Says what is allowed where a percentile is no number, such as `p99`.
-fn percentile<'de, D: Deserializer<'de>>(deserializer: D) -> Result<f64, D::Error> {
-    struct Number;
-    impl de::Visitor<'_> for Number {
-        type Value = f64;
-        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a percentile: a number from 1 to 100, such as 99.9")
-        }
-        fn visit_f64<E: de::Error>(self, number: f64) -> Result<f64, E> {
-            Ok(number)
-        }
-        fn visit_u64<E: de::Error>(self, number: u64) -> Result<f64, E> {
-            Ok(number as f64)
-        }
-        fn visit_i64<E: de::Error>(self, number: i64) -> Result<f64, E> {
-            Ok(number as f64)
-        }
-    }
-    deserializer.deserialize_any(Number)
-}
-
-/// The form of a run's files. It grows when a program cannot read any more what an earlier one
-/// wrote.
-pub const FORMAT: u32 = 1;
-
-fn first_format() -> u32 {
-    1
-}
-
-/// What holds for all trials of a run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct RunInfo {
-    /// [`FORMAT`] of the program that wrote it.
-    #[serde(default = "first_format")]
-    pub format: u32,
-    pub experiment: String,
-    pub question: String,
-    /// [`PROCESSES`], [`SIMULATION`], or both in words where a run has trials of both.
-    pub backend: String,
-    /// What all trials had in common: sizes, and the settings that are not the default.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub setup: String,
-    /// By the label of a strategy on an axis: its settings that the label leaves out.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub tuned: BTreeMap<String, String>,
-    /// Whether each repeat has another ring. None: the ring is not expected to decide.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub draws_rings: Option<bool>,
-    pub targets: Vec<Target>,
-    /// What the experiment wants to know; the default where it does not say.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub answer: Option<Wanted>,
-    /// What must hold for every choice.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub expect: Option<Conditions>,
-    /// What the stores promise, in a run that compares several or another one than ours.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub stores: Vec<Promise>,
-    /// Stores that could not be started, and why.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub skipped: BTreeMap<String, String>,
-    /// True when Ctrl-C or an error ended it before the last trial.
-    pub interrupted: bool,
-    /// The run chose its rates itself, to find the highest one.
-    #[serde(default)]
-    pub searched: bool,
-    /// Some load had a shape, so its rate is a mean.
-    #[serde(default)]
-    pub shaped: bool,
-    pub provenance: Provenance,
-    /// The other builds that ran trials, by name.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub builds: BTreeMap<String, Provenance>,
-    /// What must be the same for the run to go on, by name: its file, builds and machine.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub made_with: BTreeMap<String, String>,
-    /// When it went on after an interruption.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub resumed_utc: Vec<String>,
-}
-
-/// What an answer of a store means, in few words.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Promise {
-    /// As the trials call it.
-    pub store: String,
-    pub version: String,
-    /// What has happened to a write on each copy that was waited for.
-    pub write: String,
-    /// What a read may return.
-    pub read: String,
-    /// What is held in memory.
-    pub memory: String,
-    /// Sizes of what is written.
-    pub payload: String,
-    /// Whom the load sends a request to.
-    #[serde(default)]
-    pub asks: String,
-    /// What becomes of the requests that a silent server has got.
-    #[serde(default)]
-    pub waits: String,
-}
-
-impl Promise {
-    /// Stands for what is unknown of servers that the experiment has not started.
-    pub const UNKNOWN: &str = "as configured there";
-}
-
 /// Stands for the error messages that are counted together.
 pub const OTHER_MESSAGES: &str = "other messages";
 /// The backend of real processes.
@@ -462,44 +340,3 @@ pub const TARGET_LABEL: &str = "target";
 pub const TWIN_LABEL: &str = "twin";
 /// The label of consistency levels that the numbers R and W do not describe.
 pub const LEVEL_LABEL: &str = "level";
-
-impl RunInfo {
-    /// `heartbeat has down_after_ms 9000; …`
-    pub(crate) fn tuned_text(&self) -> String {
-        let each = self.tuned.iter().map(|(name, settings)| format!("{name} has {settings}"));
-        each.collect::<Vec<_>>().join("; ")
-    }
-
-    pub fn has_both_backends(&self) -> bool {
-        ![PROCESSES, SIMULATION].contains(&self.backend.as_str())
-    }
-
-    /// What a title says of the backend: nothing where everything is real.
-    pub fn backend_in_title(&self) -> Option<&str> {
-        match self.backend.as_str() {
-            PROCESSES => None,
-            SIMULATION => Some("simulated"),
-            several => Some(several),
-        }
-    }
-}
-
-/// Enough to run it again and to doubt it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Provenance {
-    pub command: String,
-    pub started_utc: String,
-    pub version: String,
-    /// Commit of the build, with `-dirty` where the tree had changes; `unknown` without git.
-    pub commit: String,
-    pub compiler: String,
-    pub profile: String,
-    pub kernel: String,
-    pub cpu: String,
-    pub cores: u32,
-    pub memory_gib: f64,
-    pub file_system: String,
-    pub seed: u64,
-    /// `always`, `interval 100 ms`, `never`: what an acknowledged write means on one node.
-    pub durability: String,
-}

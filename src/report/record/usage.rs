@@ -1,6 +1,6 @@
 //! What a trial served, and what its processes used for that.
 
-use super::{Latencies, ProcessUse, Trial, TrialRecord};
+use super::{Latencies, ProcessUse, Trial};
 use std::collections::{BTreeSet, HashMap};
 
 /// Acknowledged operations of all kinds.
@@ -79,7 +79,7 @@ pub(crate) fn nodes(trial: &Trial) -> BTreeSet<&str> {
 }
 
 /// The requests of the busiest node over the mean of all nodes.
-pub(crate) fn request_imbalance(trial: &TrialRecord) -> Option<f64> {
+pub(crate) fn request_imbalance(trial: &Trial) -> Option<f64> {
     let requests = || trial.by_node.values().map(Latencies::len);
     Some(requests().max()? as f64 * nodes(trial).len() as f64 / requests().sum::<u64>() as f64)
 }

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// A metric's value in one trial.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Value {
     Number(f64),
     /// It lies between these, both included.
@@ -40,7 +39,7 @@ impl Value {
         if let Value::Censored { at_least } = self { Some(at_least) } else { Some(self.ends()?.0) }
     }
 
-    pub fn is_censored(self) -> bool {
+    pub(crate) fn is_censored(self) -> bool {
         matches!(self, Value::Censored { .. })
     }
 

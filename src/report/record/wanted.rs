@@ -5,52 +5,39 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The `answer` of an experiment. At most one of `cheapest`, `lowest` and `highest`.
+/// The `answer` of an experiment.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "WantedFields", into = "WantedFields")]
 pub struct Wanted {
-    /// The cost to minimise.
-    pub cheapest: Option<String>,
-    /// The metric to minimise. `tradeoff: [x, y]` is held here as `y at equal x`.
-    pub lowest: Option<String>,
-    /// The metric to maximise.
-    pub highest: Option<String>,
+    /// Those that the file names. [`Wanted::objective`] refuses a second one by its field.
+    objectives: Vec<Objective>,
     /// The field `where`.
     pub conditions: Conditions,
 }
 
 /// What an experiment ranks its choices by, with the names of the metrics.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Objective<'a> {
-    Cheapest(&'a str),
-    Lowest(&'a str),
-    Highest(&'a str),
-    Tradeoff { x: &'a str, y: &'a str },
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Objective {
+    Cheapest(String),
+    Lowest(String),
+    Highest(String),
+    Tradeoff { x: String, y: String },
 }
 
-/// [`Wanted`] is exhaustive, and programs rely on how its field `lowest` holds a trade-off.
-const AT_EQUAL: &str = " at equal ";
-
 impl Wanted {
-    /// The typed form of the released fields. Nothing else reads them.
-    fn objectives(&self) -> impl Iterator<Item = Objective<'_>> {
-        let lowest = self.lowest.as_deref().map(|text| match text.split_once(AT_EQUAL) {
-            Some((y, x)) => Objective::Tradeoff { x, y },
-            None => Objective::Lowest(text),
-        });
-        let cheapest = self.cheapest.as_deref().map(Objective::Cheapest);
-        [cheapest, lowest, self.highest.as_deref().map(Objective::Highest)].into_iter().flatten()
-    }
-
     /// None if it leaves the objective to the default.
-    pub(crate) fn objective(&self) -> Result<Option<Objective<'_>>, Refused> {
-        let mut all = self.objectives();
-        let field = match (all.next(), all.next()) {
-            (only, None) => return Ok(only),
-            (_, Some(Objective::Highest(_))) => "highest",
-            _ => "lowest",
+    pub(crate) fn objective(&self) -> Result<Option<&Objective>, Refused> {
+        let field = match self.objectives.get(1) {
+            None => return Ok(self.objectives.first()),
+            Some(Objective::Highest(_)) => "highest",
+            Some(_) => "lowest",
         };
         Err(Refused { field, message: ONE_GOAL.to_string() })
+    }
+
+    /// Whether it says `highest: rate`.
+    pub fn seeks_rate(&self) -> bool {
+        self.objectives.iter().any(|it| matches!(it, Objective::Highest(name) if name == "rate"))
     }
 }
 
@@ -61,13 +48,21 @@ impl TryFrom<WantedFields> for Wanted {
     type Error = String;
 
     fn try_from(fields: WantedFields) -> Result<Self, String> {
-        let WantedFields { cheapest, mut lowest, highest, tradeoff, conditions } = fields;
+        let WantedFields { cheapest, lowest, highest, tradeoff, conditions } = fields;
+        let named = [
+            cheapest.map(Objective::Cheapest),
+            lowest.map(Objective::Lowest),
+            highest.map(Objective::Highest),
+        ];
+        let mut objectives = Vec::from_iter(named.into_iter().flatten());
         match tradeoff.as_deref() {
             None => {}
-            Some(_) if cheapest.is_some() || lowest.is_some() || highest.is_some() => {
+            Some(_) if !objectives.is_empty() => {
                 return Err(format!("`tradeoff` {ONE_GOAL}"));
             }
-            Some([x, y]) if x != y => lowest = Some(format!("{y}{AT_EQUAL}{x}")),
+            Some([x, y]) if x != y => {
+                objectives.push(Objective::Tradeoff { x: x.clone(), y: y.clone() })
+            }
             Some(found) => {
                 return Err(format!(
                     "found `tradeoff: [{}]`; allowed: two different metrics, such as \
@@ -76,19 +71,19 @@ impl TryFrom<WantedFields> for Wanted {
                 ));
             }
         }
-        Ok(Wanted { cheapest, lowest, highest, conditions })
+        Ok(Wanted { objectives, conditions })
     }
 }
 
 impl From<Wanted> for WantedFields {
     fn from(wanted: Wanted) -> Self {
-        let mut fields = WantedFields { conditions: wanted.conditions.clone(), ..Self::default() };
-        for objective in wanted.objectives() {
+        let mut fields = WantedFields { conditions: wanted.conditions, ..Self::default() };
+        for objective in wanted.objectives {
             match objective {
-                Objective::Cheapest(name) => fields.cheapest = Some(name.into()),
-                Objective::Lowest(name) => fields.lowest = Some(name.into()),
-                Objective::Highest(name) => fields.highest = Some(name.into()),
-                Objective::Tradeoff { x, y } => fields.tradeoff = Some(vec![x.into(), y.into()]),
+                Objective::Cheapest(name) => fields.cheapest = Some(name),
+                Objective::Lowest(name) => fields.lowest = Some(name),
+                Objective::Highest(name) => fields.highest = Some(name),
+                Objective::Tradeoff { x, y } => fields.tradeoff = Some(vec![x, y]),
             }
         }
         fields

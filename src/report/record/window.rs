@@ -1,14 +1,14 @@
 //! What a trial has recorded about a part of its measured phase. As in the whole trial, an
 //! operation counts where it was due, so a window cannot escape an outage by ending before it.
 
-use super::{ALL, FAILED_PREFIX, Latencies, Subject, TrialRecord, growing_histogram, is_kind};
+use super::{ALL, FAILED_PREFIX, Latencies, Subject, Trial, growing_histogram, is_kind};
 use hdrhistogram::serialization::Deserializer;
 use quorate_checks::latencies::add;
 use std::ops::Range;
 
 /// The operations of one kind within some whole seconds.
 pub(crate) struct Window<'a> {
-    pub trial: &'a TrialRecord,
+    pub trial: &'a Trial,
     pub kind: &'a str,
     pub seconds: Range<u64>,
 }
@@ -42,8 +42,7 @@ impl Window<'_> {
 
     /// None if the trial has not recorded that.
     pub fn due(&self) -> Option<Due> {
-        let TrialRecord { read_seconds, trial, .. } = self.trial;
-        let all = read_seconds.iter().chain(&trial.judged.seconds);
+        let all = self.trial.read_seconds.iter().chain(&self.trial.judged.seconds);
         let mut all = all.filter_map(|it| Some((it.tag(Subject::Due)?, it))).peekable();
         all.peek()?;
         let mut due = Due { acknowledged: growing_histogram(), lost: 0 };

@@ -5,7 +5,7 @@ use super::files;
 use super::reader::read_json;
 use crate::error::ReportError;
 use crate::metric::{self, Definition, Direction, LeastSample, Scale, Unit};
-use crate::record::{TrialRecord, Value};
+use crate::record::{Trial, Value};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -25,7 +25,7 @@ struct Entry {
 }
 
 /// Writes nothing if the trial has no such metric.
-pub(crate) fn write(folder: &Path, trial: &TrialRecord) -> Result<(), ReportError> {
+pub(crate) fn write(folder: &Path, trial: &Trial) -> Result<(), ReportError> {
     let entries = metric::added().into_iter().map(|it| Entry {
         name: it.name().to_string(),
         words: it.words(),

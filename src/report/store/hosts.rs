@@ -7,7 +7,6 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Hardware {
     pub cpu: String,
     /// Those that the agent may use.
@@ -27,7 +26,6 @@ impl fmt::Display for Hardware {
 
 /// One host during the measured phase of one trial. None: its platform does not measure that.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct HostUse {
     pub host: String,
     pub hardware: Hardware,

@@ -1,7 +1,7 @@
 //! The HdrHistogram interval logs of a trial, with a histogram for each second.
 
 use super::files;
-use crate::record::{Latencies, Subject, TrialRecord, growing_histogram};
+use crate::record::{Latencies, Subject, Trial, growing_histogram};
 use hdrhistogram::serialization::Deserializer;
 use std::collections::BTreeMap;
 use std::io;
@@ -11,7 +11,7 @@ pub const FILES: [&str; 2] = ["response_intervals.hlog", "service_intervals.hlog
 
 /// The text of `FILES[file]`. Every second has a line for each kind, so an outage leaves no gap.
 /// Answers that came after the measured phase count in its last second.
-pub(crate) fn encode(trial: &TrialRecord, file: usize) -> io::Result<Vec<u8>> {
+pub(crate) fn encode(trial: &Trial, file: usize) -> io::Result<Vec<u8>> {
     let mut parts = Parts::new();
     for operation in &trial.operations {
         let seconds = 0..=last_second(trial);
@@ -26,7 +26,7 @@ pub(crate) fn encode(trial: &TrialRecord, file: usize) -> io::Result<Vec<u8>> {
 
 /// The other logs by second that the trial has, each with its name. An idle second has no line,
 /// and answers after the measured phase are left out, as they are from its throughput.
-pub(crate) fn encode_subjects(trial: &TrialRecord) -> Vec<(&'static str, io::Result<Vec<u8>>)> {
+pub(crate) fn encode_subjects(trial: &Trial) -> Vec<(&'static str, io::Result<Vec<u8>>)> {
     let all = [
         (files::BY_NODE_INTERVALS, Subject::Node, "response time by coordinating node and second"),
         (files::BY_GROUP_INTERVALS, Subject::Group, "response time by group and second"),
@@ -46,11 +46,11 @@ pub(crate) fn encode_subjects(trial: &TrialRecord) -> Vec<(&'static str, io::Res
 /// Encoded histograms by second and tag.
 type Parts<'a> = BTreeMap<(u64, &'a str), Vec<&'a [u8]>>;
 
-fn last_second(trial: &TrialRecord) -> u64 {
+fn last_second(trial: &Trial) -> u64 {
     (trial.measured_s.ceil() as u64).saturating_sub(1)
 }
 
-fn log(trial: &TrialRecord, parts: Parts<'_>, what: &str) -> io::Result<Vec<u8>> {
+fn log(trial: &Trial, parts: Parts<'_>, what: &str) -> io::Result<Vec<u8>> {
     let lines = parts.into_iter().map(|((second, tag), parts)| {
         let mut sum = growing_histogram();
         for mut part in parts {

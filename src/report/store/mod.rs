@@ -2,10 +2,13 @@
 
 pub(crate) mod added;
 pub(crate) mod files;
-pub(crate) mod history;
+pub mod history;
 pub(crate) mod hlog;
-pub(crate) mod hosts;
-pub(crate) mod intervals;
+pub mod hosts;
+pub mod intervals;
 mod links;
 pub(crate) mod reader;
 pub(crate) mod seal;
+
+pub use files::PYTHON_FOLDER;
+pub use reader::{read, read_findings, read_spec};

@@ -3,8 +3,7 @@
 use super::{added, files, hlog, links, seal};
 use crate::error::ReportError;
 use crate::record::{
-    Design, FORMAT, Latencies, OpenInfo, Run, RunInfo, RunRecord, Span, StrategyFinding, Subject,
-    Trial, TrialRecord, latencies,
+    Design, FORMAT, Latencies, Run, RunInfo, Span, StrategyFinding, Subject, Trial, latencies,
 };
 use rayon::prelude::*;
 use serde::Deserialize;
@@ -19,14 +18,6 @@ use std::path::{Path, PathBuf};
 /// # Errors
 /// Also where no trial is kept: a view drawn from nothing would replace one that cannot be remade.
 pub fn read(dir: &Path) -> Result<Run, ReportError> {
-    read_record(dir).map(Run::from)
-}
-
-/// The same with all that a [`Run`] has no field for.
-///
-/// # Errors
-/// Those of [`read`].
-pub fn read_record(dir: &Path) -> Result<RunRecord, ReportError> {
     let mut run = read_every_trial(dir)?;
     let broken = &run.info.strategies;
     run.trials.retain(|trial| !broken.iter().any(|it| it.trials.contains(&trial.id)));
@@ -47,7 +38,7 @@ pub fn read_findings(dir: &Path) -> Result<Vec<StrategyFinding>, ReportError> {
 }
 
 /// With the trials of strategies that have turned out to be broken.
-pub(crate) fn read_every_trial(dir: &Path) -> Result<RunRecord, ReportError> {
+pub(crate) fn read_every_trial(dir: &Path) -> Result<Run, ReportError> {
     if !dir.is_dir() {
         return Err(ReportError::NoSuchFolder { path: dir.to_path_buf() });
     }
@@ -57,7 +48,7 @@ pub(crate) fn read_every_trial(dir: &Path) -> Result<RunRecord, ReportError> {
     }
     links::refuse(dir)?;
     check_format(&run)?;
-    let info: RunInfo = read_json(&run, "what `quorate experiment` writes about a run")?;
+    let mut info: RunInfo = read_json(&run, "what `quorate experiment` writes about a run")?;
     let folders = trial_folders(&dir.join(files::TRIALS))?;
     if folders.is_empty() {
         return Err(ReportError::NoTrials { path: dir.to_path_buf() });
@@ -72,12 +63,12 @@ pub(crate) fn read_every_trial(dir: &Path) -> Result<RunRecord, ReportError> {
     if info.stores.is_empty() {
         trials.iter_mut().for_each(|it| add_idle_nodes(it, &spec));
     }
-    let mut info = OpenInfo::new(info, Span::deserialize(&spec["targets_window"]).ok());
+    info.targets_window = Span::deserialize(&spec["targets_window"]).ok();
     info.strategies = read_findings(dir)?;
-    Ok(RunRecord { info, trials, design: Design::of(&spec) })
+    Ok(Run { info, trials, design: Design::of(&spec) })
 }
 
-/// The experiment file. Null without YAML: a program that writes runs may put any text there.
+/// The experiment file. Null if there is none, or it is no YAML.
 pub fn read_spec(dir: &Path) -> Result<Value, ReportError> {
     let path = dir.join(files::SPEC);
     match quorate_schema::text::read_file(&path) {
@@ -140,11 +131,11 @@ fn trial_folders(trials: &Path) -> Result<Vec<PathBuf>, ReportError> {
     Ok(folders)
 }
 
-fn read_trial(folder: &Path, info: &RunInfo) -> Result<TrialRecord, ReportError> {
+fn read_trial(folder: &Path, info: &RunInfo) -> Result<Trial, ReportError> {
     let path = folder.join(files::TRIAL);
     let commit = &info.provenance.commit;
     let expected = format!("what this build writes about a trial (that one was commit {commit})");
-    let mut trial = read_with(&path, &expected, TrialRecord::from_json)?;
+    let mut trial: Trial = read_json(&path, &expected)?;
     // The id names the folder that is read, and removed if the trial was cut.
     if !files::is_name(&trial.id) {
         let (found, expected) = (format!("the id {:?}", trial.id), files::NAME_LETTERS.into());
@@ -199,15 +190,7 @@ pub(super) fn read_json<T: DeserializeOwned>(
     path: &Path,
     expected: &str,
 ) -> Result<T, ReportError> {
-    read_with(path, expected, |text| serde_json::from_slice(text))
-}
-
-fn read_with<T>(
-    path: &Path,
-    expected: &str,
-    parse: impl Fn(&[u8]) -> serde_json::Result<T>,
-) -> Result<T, ReportError> {
-    parse(files::read(path)?.as_bytes()).map_err(|error| ReportError::Damaged {
+    serde_json::from_slice(files::read(path)?.as_bytes()).map_err(|error| ReportError::Damaged {
         path: path.to_path_buf(),
         line: Some(error.line()),
         found: error.to_string(),

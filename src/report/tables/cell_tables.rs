@@ -3,7 +3,7 @@
 use crate::collect::distinct;
 use crate::metric::{Metric, Unit};
 use crate::number::{self, NONE};
-use crate::record::{Cell, Mode, OpenInfo, OperationResult, TrialRecord};
+use crate::record::{Cell, Mode, OperationResult, RunInfo, Trial};
 use crate::text::{Align, Column, TextTable};
 use crate::tidy::cells::{self, Group, Names};
 use crate::verdict::Question;
@@ -58,7 +58,7 @@ pub(crate) fn cost_table(groups: &[Group<'_>], names: &Names) -> TextTable {
 }
 
 /// The percentiles of the table of latencies, in their order.
-pub(crate) fn percentiles(info: &OpenInfo) -> Vec<f64> {
+pub(crate) fn percentiles(info: &RunInfo) -> Vec<f64> {
     let mut shown = distinct([50.0, 99.0, 99.9].into_iter().chain(info.percentiles()));
     shown.sort_by(f64::total_cmp);
     shown
@@ -72,7 +72,7 @@ pub(crate) fn achieved(group: &Group<'_>) -> Vec<f64> {
     group.trials.iter().map(|it| Metric::rate().value(it).unwrap_or(0.0)).collect()
 }
 
-pub(crate) fn latency_table(groups: &[Group<'_>], names: &Names, info: &OpenInfo) -> TextTable {
+pub(crate) fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTable {
     let mut operations = groups.iter().flat_map(|it| &it.trials).flat_map(|it| &it.operations);
     let is_all_done = operations.all(|it| it.outcomes.failed + it.outcomes.unknown == 0);
     let has_closed = groups.iter().any(|it| it.cell.mode.is_closed());
@@ -136,7 +136,7 @@ pub(super) fn coordinates(group: &Group<'_>, names: &Names) -> Vec<String> {
     vec![names.levels(cell), names.labels(cell), cell.workload.clone(), offered]
 }
 
-fn measures(group: &Group<'_>, kind: &str, info: &OpenInfo, shown: &[f64]) -> Vec<String> {
+fn measures(group: &Group<'_>, kind: &str, info: &RunInfo, shown: &[f64]) -> Vec<String> {
     let operations = group.operations(kind);
     let at = |of: Metric| number::median(&group.microseconds(&of)).map_or(NONE.into(), number::ms);
     let sum = |count: fn(&OperationResult) -> u64| {
@@ -178,8 +178,8 @@ fn spreads(group: &Group<'_>, kind: &str, first: bool, shown: &[f64]) -> Vec<Str
 }
 
 /// `met`, `missed p99`, with repeats `missed p99 (1 of 3)`.
-fn verdict_words(group: &Group<'_>, kind: &str, info: &OpenInfo) -> String {
-    let judge = |trial: &&TrialRecord| {
+fn verdict_words(group: &Group<'_>, kind: &str, info: &RunInfo) -> String {
+    let judge = |trial: &&Trial| {
         let operation = trial.operations.iter().find(|it| it.kind == kind)?;
         Some(targets::judge_in(trial, operation, info))
     };
@@ -210,7 +210,7 @@ fn verdict_words(group: &Group<'_>, kind: &str, info: &OpenInfo) -> String {
 }
 
 /// The highest rate is sought, this one does not count as kept, and no other word says so.
-pub(crate) fn is_missed(group: &Group<'_>, info: &OpenInfo) -> bool {
+pub(crate) fn is_missed(group: &Group<'_>, info: &RunInfo) -> bool {
     info.seeks_capacity()
         && matches!(group.cell.mode, Mode::Open { .. })
         && group.trials.iter().any(|trial| trial.trouble().is_none() && !trial.cut)
@@ -218,7 +218,7 @@ pub(crate) fn is_missed(group: &Group<'_>, info: &OpenInfo) -> bool {
 }
 
 /// Whether the schedule was kept, and whether the time was served.
-fn saturation(group: &Group<'_>, info: &OpenInfo, first: bool) -> String {
+fn saturation(group: &Group<'_>, info: &RunInfo, first: bool) -> String {
     let all = group.trials.len();
     let of_all = |word: &str, count: usize| match count {
         0 => None,

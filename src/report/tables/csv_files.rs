@@ -5,8 +5,8 @@
 
 use crate::error::ReportError;
 use crate::record::{
-    FaultWindow, Impact, Interval, Latencies, MachineUse, Measure, Mode, OpenInfo, OperationResult,
-    ProcessUse, RunRecord, TrialRecord, at_percentile, gap, usage,
+    FaultWindow, Impact, Interval, Latencies, MachineUse, Measure, Mode, OperationResult,
+    ProcessUse, Run, RunInfo, Trial, at_percentile, gap, usage,
 };
 use crate::store::files::{self, as_text};
 use crate::store::hosts;
@@ -33,7 +33,7 @@ impl<T> Columns<T> {
 }
 
 /// Writes all CSV files of the run into `dir`.
-pub(crate) fn write(dir: &Path, run: &RunRecord) -> Result<(), ReportError> {
+pub(crate) fn write(dir: &Path, run: &Run) -> Result<(), ReportError> {
     let (trials, info) = (&run.trials, &run.info);
     table(dir, "trials.csv", trials, &operation_columns(), |trial| {
         trial.operations.iter().map(move |operation| OperationRow::new(trial, operation, info))
@@ -77,9 +77,9 @@ fn seen(fault: &FaultWindow, of: fn(&Impact) -> Option<f64>) -> String {
 fn table<'a, T, I: Iterator<Item = T>>(
     dir: &Path,
     name: &str,
-    trials: &'a [TrialRecord],
+    trials: &'a [Trial],
     columns: &Columns<T>,
-    rows: impl Fn(&'a TrialRecord) -> I,
+    rows: impl Fn(&'a Trial) -> I,
 ) -> Result<(), ReportError> {
     let path = dir.join(name);
     let mut writer = csv::Writer::from_writer(Vec::new());
@@ -103,25 +103,25 @@ fn table<'a, T, I: Iterator<Item = T>>(
     files::write_whole(&path, &text)
 }
 
-fn cell_columns() -> Columns<TrialRecord> {
-    let labels = |it: &TrialRecord| {
+fn cell_columns() -> Columns<Trial> {
+    let labels = |it: &Trial| {
         let labels = it.cell.labels.iter().map(|(name, value)| format!("{name}={value}"));
         labels.collect::<Vec<_>>().join(";")
     };
-    let mode = |it: &TrialRecord| match it.cell.mode {
+    let mode = |it: &Trial| match it.cell.mode {
         Mode::Open { .. } => "open",
         Mode::Closed { .. } => "closed",
         Mode::Idle => "none",
     };
-    let rate = |it: &TrialRecord| match it.cell.mode {
+    let rate = |it: &Trial| match it.cell.mode {
         Mode::Open { rate } => rate.to_string(),
         _ => String::new(),
     };
-    let outstanding = |it: &TrialRecord| match it.cell.mode {
+    let outstanding = |it: &Trial| match it.cell.mode {
         Mode::Closed { outstanding } => outstanding.to_string(),
         _ => String::new(),
     };
-    Columns::<TrialRecord>::new()
+    Columns::<Trial>::new()
         .with("trial", |it| it.id.clone())
         .with("workload", |it| it.cell.workload.clone())
         .with("n", |it| it.cell.n)
@@ -136,13 +136,13 @@ fn cell_columns() -> Columns<TrialRecord> {
 
 /// A row of `trials.csv`: one kind of operation of one trial.
 struct OperationRow<'a> {
-    trial: &'a TrialRecord,
+    trial: &'a Trial,
     operation: &'a OperationResult,
     verdict: Verdict,
 }
 
 impl<'a> OperationRow<'a> {
-    fn new(trial: &'a TrialRecord, operation: &'a OperationResult, info: &OpenInfo) -> Self {
+    fn new(trial: &'a Trial, operation: &'a OperationResult, info: &RunInfo) -> Self {
         Self { trial, operation, verdict: targets::judge_in(trial, operation, info) }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::collect::distinct;
 use crate::number::{self, NONE};
-use crate::record::{FaultWindow, Impact, Stage, Trial, TrialRecord, Value};
+use crate::record::{FaultWindow, Impact, Stage, Trial, Value};
 use crate::text::{Align, Column, TextTable};
 use crate::tidy::cells::{Group, Names};
 
@@ -96,7 +96,7 @@ pub(crate) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
 }
 
 /// Those around some faults of a trial. The time after one may be the time before the next.
-fn lost_writes(trial: &TrialRecord, is_meant: impl Fn(&FaultWindow) -> bool) -> Option<u64> {
+fn lost_writes(trial: &Trial, is_meant: impl Fn(&FaultWindow) -> bool) -> Option<u64> {
     let around = |fault: &FaultWindow| {
         let Impact { before, during, after, .. } = fault.impact.as_ref()?;
         let edges = trial.faults.iter().flat_map(|it| [it.from_s, it.to_s]);
@@ -119,10 +119,10 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Row> {
             typical(&seen, of).map_or(NONE.to_string(), show)
         };
         let stages = [|it: &Impact| it.before, |it: &Impact| it.during, |it: &Impact| it.after];
-        let of_trial = |trial: &&TrialRecord| lost_writes(trial, |fault| fault.name() == label);
+        let of_trial = |trial: &&Trial| lost_writes(trial, |fault| fault.name() == label);
         let lost_writes = group.all.iter().filter_map(of_trial).reduce(|a, b| a + b);
         let count = |of: &dyn Fn(&Impact) -> Option<u64>| {
-            let sum = |trial: &&TrialRecord| {
+            let sum = |trial: &&Trial| {
                 let own = trial.faults.iter().filter(|fault| fault.name() == label);
                 own.filter_map(|it| Some(of(it.impact.as_ref()?)? as f64)).reduce(|a, b| a + b)
             };

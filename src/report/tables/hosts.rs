@@ -3,7 +3,7 @@
 use crate::collect::distinct;
 use crate::error::ReportError;
 use crate::number::NONE;
-use crate::record::TrialRecord;
+use crate::record::Trial;
 use crate::store::hosts::{HostUse, read};
 use crate::text::TextTable;
 use std::path::Path;
@@ -19,7 +19,7 @@ impl Hosts {
     pub const HEADINGS: [&str; 8] =
         ["host", "nodes", "load", "CPU %", "others %", "memory MiB", "disk MiB/s", "clock ms"];
 
-    pub fn read(run: &Path, trials: &[TrialRecord]) -> Result<Hosts, ReportError> {
+    pub fn read(run: &Path, trials: &[Trial]) -> Result<Hosts, ReportError> {
         let each: Result<Vec<_>, _> = trials.iter().map(|it| read(run, &it.id)).collect();
         Ok(Hosts(each?.concat()))
     }

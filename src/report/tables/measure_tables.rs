@@ -4,7 +4,7 @@ use super::cell_tables::coordinates;
 use crate::collect::distinct;
 use crate::metric::{Estimate, Metric};
 use crate::number::{self, NONE};
-use crate::record::{Expected, Measure, TrialRecord, gap};
+use crate::record::{Expected, Measure, Trial, gap};
 use crate::text::{Align, Column, TextTable, wrap};
 use crate::tidy::backends::pairs;
 use crate::tidy::cells::{Group, Names};
@@ -13,12 +13,7 @@ use crate::tidy::cells::{Group, Names};
 const HEADING: usize = 14;
 
 /// All tables of measures, each with its title; nothing of a run without any.
-pub(crate) fn text(
-    trials: &[TrialRecord],
-    groups: &[Group<'_>],
-    names: &Names,
-    width: usize,
-) -> String {
+pub(crate) fn text(trials: &[Trial], groups: &[Group<'_>], names: &Names, width: usize) -> String {
     let kinds = kinds(trials);
     if kinds.is_empty() {
         return String::new();
@@ -34,7 +29,7 @@ pub(crate) fn text(
 }
 
 /// What each measure is and what its expected value comes from, one note each.
-pub(crate) fn notes(trials: &[TrialRecord]) -> Vec<(String, String)> {
+pub(crate) fn notes(trials: &[Trial]) -> Vec<(String, String)> {
     let mut notes = Vec::new();
     for kind in kinds(trials) {
         let all = trials.iter().flat_map(|trial| &trial.measures);
@@ -49,7 +44,7 @@ pub(crate) fn notes(trials: &[TrialRecord]) -> Vec<(String, String)> {
 }
 
 /// Says where a history was too long to be judged whole.
-fn forgotten(trials: &[TrialRecord]) -> Option<String> {
+fn forgotten(trials: &[Trial]) -> Option<String> {
     let shares = trials.iter().filter_map(|trial| Some((&trial.id, trial.judged.share?)));
     let (id, share) = shares.min_by(|a, b| a.1.total_cmp(&b.1))?;
     let percent = number::significant(100.0 * share);
@@ -222,7 +217,7 @@ impl Measured<'_> {
 }
 
 /// The measures of a run, one of each name, in the order of first appearance.
-pub(crate) fn kinds(trials: &[TrialRecord]) -> Vec<&Measure> {
+pub(crate) fn kinds(trials: &[Trial]) -> Vec<&Measure> {
     let mut kinds: Vec<&Measure> = Vec::new();
     for measure in trials.iter().flat_map(|trial| &trial.measures) {
         if kinds.iter().all(|known| known.name != measure.name) {

@@ -4,7 +4,7 @@ use crate::collect::distinct;
 use crate::metric::recorded::{SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION};
 use crate::metric::{self, Estimate, Metric};
 use crate::number;
-use crate::record::{OpenInfo, RunRecord, Selection, TrialRecord, deciding};
+use crate::record::{Run, RunInfo, Selection, Trial, deciding};
 use crate::text::{Align, Column, TextTable, wrap};
 use crate::tidy::cells::{is_disturbed, troubles};
 use crate::tidy::choices::{Grid, same_choice, same_load};
@@ -26,7 +26,6 @@ const TOPICS: [&[&str]; 5] = [
 
 /// How a report shows a run.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Presentation {
     pub selection: Selection,
     /// Show 95 % confidence intervals.
@@ -34,7 +33,7 @@ pub struct Presentation {
 }
 
 pub(crate) struct Overview<'a> {
-    info: &'a OpenInfo,
+    info: &'a RunInfo,
     presentation: Presentation,
     pub metrics: Vec<Metric>,
     pub rows: Vec<Row<'a>>,
@@ -44,12 +43,12 @@ pub(crate) struct Row<'a> {
     pub choice: String,
     /// Empty if the run has one load.
     pub load: String,
-    pub trials: Vec<&'a TrialRecord>,
+    pub trials: Vec<&'a Trial>,
     note: String,
 }
 
 /// The topic of the first metric that the experiment names, its other metrics, and the usual ones.
-fn metrics_of(RunRecord { info, trials, .. }: &RunRecord) -> Vec<Metric> {
+fn metrics_of(Run { info, trials, .. }: &Run) -> Vec<Metric> {
     let is_measured = |of: &Metric| trials.iter().any(|it| of.of(it).is_some());
     let stale = Metric::from(STALE_READS_SHARE);
     let ranked = info.goal().into_iter();
@@ -69,7 +68,7 @@ fn metrics_of(RunRecord { info, trials, .. }: &RunRecord) -> Vec<Metric> {
     usual.extend(
         trials.iter().any(|it| Metric::failed().of(it) > Some(0.0)).then_some(Metric::failed()),
     );
-    let shows_stale = |it: &TrialRecord| {
+    let shows_stale = |it: &Trial| {
         let has_level = it.cell.labels.contains_key(crate::record::LEVEL_LABEL);
         stale.of(it).is_some_and(|share| share > 0.0 || has_level)
     };
@@ -106,7 +105,7 @@ fn topic_of(metric: &Metric) -> Option<Vec<Metric>> {
 }
 
 impl<'a> Overview<'a> {
-    pub fn new(run: &'a RunRecord, standings: &Standings) -> Self {
+    pub fn new(run: &'a Run, standings: &Standings) -> Self {
         let metrics = metrics_of(run);
         let (info, table, mut rows) = (&run.info, Grid::whole(&run.trials), Vec::new());
         for (place, load) in table.loads.iter().enumerate() {
@@ -262,7 +261,7 @@ impl<'a> Overview<'a> {
     }
 }
 
-fn cell(metric: &Metric, trials: &[&TrialRecord], has_interval: bool) -> String {
+fn cell(metric: &Metric, trials: &[&Trial], has_interval: bool) -> String {
     let most = trials.iter().filter_map(|it| metric.of(it)).fold(0.0, f64::max);
     let estimate = metric.estimate(trials);
     let basis = estimate.map_or(String::new(), |it| {
@@ -286,7 +285,7 @@ fn cell(metric: &Metric, trials: &[&TrialRecord], has_interval: bool) -> String 
     }
 }
 
-fn note(standings: &Standings, trials: &[&TrialRecord]) -> String {
+fn note(standings: &Standings, trials: &[&Trial]) -> String {
     let standing = standings.get(&trials[0].id).copied();
     let (troubles, disturbed) = (troubles(trials), is_disturbed(trials).then_some("disturbed"));
     let notes = standing.into_iter().chain(troubles.iter().map(String::as_str)).chain(disturbed);

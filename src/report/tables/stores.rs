@@ -4,7 +4,7 @@
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number::{self, NONE};
-use crate::record::{Cell, Promise, RunRecord, TARGET_LABEL, TrialRecord, deciding};
+use crate::record::{Cell, Promise, Run, TARGET_LABEL, Trial, deciding};
 use crate::text::TextTable;
 
 /// A row for each promise, a column for each store. Without rows where there is nothing to compare.
@@ -13,17 +13,17 @@ pub(crate) struct Promises {
     pub rows: Vec<Vec<String>>,
 }
 
-pub(crate) fn promises(run: &RunRecord) -> Promises {
+pub(crate) fn promises(run: &Run) -> Promises {
     let stores = &run.info.stores;
-    let trials = |store: &Promise| -> Vec<&TrialRecord> {
-        let is_of = |trial: &&TrialRecord| {
+    let trials = |store: &Promise| -> Vec<&Trial> {
+        let is_of = |trial: &&Trial| {
             trial.cell.labels.get(TARGET_LABEL).is_none_or(|label| *label == store.store)
         };
         run.trials.iter().filter(is_of).collect()
     };
-    let measured: Vec<(&Promise, Vec<&TrialRecord>)> =
+    let measured: Vec<(&Promise, Vec<&Trial>)> =
         stores.iter().map(|store| (store, trials(store))).filter(|it| !it.1.is_empty()).collect();
-    let all = |name: &str, show: &dyn Fn(&Promise, &[&TrialRecord]) -> String| {
+    let all = |name: &str, show: &dyn Fn(&Promise, &[&Trial]) -> String| {
         let cells = measured.iter().map(|(store, trials)| show(store, trials));
         std::iter::once(name.to_string()).chain(cells).collect()
     };
@@ -65,11 +65,10 @@ pub(crate) fn promises(run: &RunRecord) -> Promises {
 }
 
 /// From the least median of a cell to the greatest. One median of all would jump between loads.
-fn span(trials: &[&TrialRecord], of: impl Fn(&TrialRecord) -> Option<f64>, unit: &str) -> String {
-    let cell = |trial: &TrialRecord| Cell { repeat: 0, ..trial.cell.clone() };
+fn span(trials: &[&Trial], of: impl Fn(&Trial) -> Option<f64>, unit: &str) -> String {
+    let cell = |trial: &Trial| Cell { repeat: 0, ..trial.cell.clone() };
     let median = |own: Cell| {
-        let repeats: Vec<&TrialRecord> =
-            trials.iter().copied().filter(|it| cell(it) == own).collect();
+        let repeats: Vec<&Trial> = trials.iter().copied().filter(|it| cell(it) == own).collect();
         number::median(&deciding(&repeats).into_iter().filter_map(&of).collect::<Vec<_>>())
     };
     let mut medians: Vec<f64> =
@@ -83,7 +82,7 @@ fn span(trials: &[&TrialRecord], of: impl Fn(&TrialRecord) -> Option<f64>, unit:
 }
 
 /// The same for a terminal; empty where there is nothing to compare.
-pub(crate) fn text(run: &RunRecord, width: usize) -> String {
+pub(crate) fn text(run: &Run, width: usize) -> String {
     let Promises { headings, rows } = promises(run);
     let headings: Vec<&str> = headings.iter().map(String::as_str).collect();
     let mut table = TextTable::plain(&headings, &[]);
@@ -120,7 +119,7 @@ mod tests {
             });
         }
         trials[1].processes.clear();
-        let text = text(&RunRecord::new(info, trials), 120);
+        let text = text(&Run::new(info, trials), 120);
         let line = |start: &str| text.lines().find(|line| line.starts_with(start)).unwrap_or("");
         let words = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(words(line("copies")), "copies written at the answer 1 of 3 2 of 3", "{text}");
@@ -134,8 +133,8 @@ mod tests {
     fn a_figure_is_told_from_the_easiest_load_to_the_hardest() {
         let (levels, workloads, rates) = (&[(1, 1)], &["ycsb_a"], &[500.0, 900.0]);
         let trials = sample::trials(&Matrix { levels, workloads, rates, repeats: 3, seconds: 1 });
-        let is_low = |it: &TrialRecord| it.cell.mode == trials[0].cell.mode;
-        let of = |it: &TrialRecord| Some(if is_low(it) { 40.0 } else { 15.0 });
+        let is_low = |it: &Trial| it.cell.mode == trials[0].cell.mode;
+        let of = |it: &Trial| Some(if is_low(it) { 40.0 } else { 15.0 });
         assert_eq!(span(&trials.iter().skip(1).collect::<Vec<_>>(), of, "µs"), "15.0 to 40.0 µs");
     }
 }

@@ -1,7 +1,7 @@
 //! Why a promise counts as broken: the few operations that show it, for the summary and the page.
 
 use crate::metric::recorded::PROMISES;
-use crate::record::{OpenInfo, Violation};
+use crate::record::{RunInfo, Violation};
 use crate::tidy::cells::{Group, Names, load_name};
 use crate::verdict::Question;
 use crate::verdict::goal::{Goal, metrics_named};
@@ -21,7 +21,7 @@ pub(crate) struct Example {
 
 /// One for each cell and promise: that of the first repeat that has any. Promises that the
 /// experiment asks for come first.
-pub(crate) fn examples(info: &OpenInfo, groups: &[Group<'_>], names: &Names) -> Vec<Example> {
+pub(crate) fn examples(info: &RunInfo, groups: &[Group<'_>], names: &Names) -> Vec<Example> {
     let (goal, expected) = (info.goal(), info.expected());
     let asked = Vec::from_iter(goal.iter().flat_map(Goal::metrics).chain(metrics_named(&expected)));
     let is_asked = |promise: &str| {
@@ -50,7 +50,7 @@ pub(crate) fn examples(info: &OpenInfo, groups: &[Group<'_>], names: &Names) -> 
 }
 
 /// For the summary; empty where every promise was kept.
-pub(crate) fn text(info: &OpenInfo, groups: &[Group<'_>], names: &Names) -> String {
+pub(crate) fn text(info: &RunInfo, groups: &[Group<'_>], names: &Names) -> String {
     let examples = examples(info, groups, names);
     if examples.is_empty() {
         return String::new();

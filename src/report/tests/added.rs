@@ -2,14 +2,14 @@
 #![allow(clippy::unwrap_used)]
 
 use crate::compare::Guard;
-use crate::compare::trust::difference_of;
+use crate::compare::trust::difference;
 use crate::metric::{Definition, Direction, LeastSample, Metric, Scale, Unit, register};
-use crate::record::{RunInfo, RunRecord, Selection, TrialRecord, Value};
+use crate::record::{Run, RunInfo, Selection, Trial, Value};
 use crate::sample::{self, Matrix};
 use crate::summary::Summary;
 use crate::verdict::search::RateSearch;
 use crate::verdict::{Outcome, Question, Reason, answer};
-use crate::writer::{RunWriter, add_record};
+use crate::writer::RunWriter;
 use std::fs;
 use std::path::Path;
 
@@ -19,7 +19,7 @@ fn row(name: &str, direction: Direction) -> Definition {
 }
 
 /// Five repeats of R=1, 2 and so on, each with this value, 1 % more in each repeat.
-fn run(asked: &str, name: &str, values: &[Value]) -> RunRecord {
+fn run(asked: &str, name: &str, values: &[Value]) -> Run {
     let levels = &[(1, 1), (2, 2), (3, 3), (4, 4)][..values.len()];
     let matrix = Matrix { levels, workloads: &["a"], rates: &[100.0], repeats: 5, seconds: 1 };
     let mut trials = sample::trials(&matrix);
@@ -33,12 +33,12 @@ fn run(asked: &str, name: &str, values: &[Value]) -> RunRecord {
         trial.values.insert(name.into(), value);
     }
     let answer = serde_yaml::from_str(asked).unwrap();
-    RunRecord::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
+    Run::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
 }
 
-fn write(dir: &Path, run: &RunRecord) -> Summary {
+fn write(dir: &Path, run: &Run) -> Summary {
     let mut writer = RunWriter::create(dir, &run.info, "").unwrap();
-    run.trials.iter().for_each(|it| add_record(&mut writer, it).unwrap());
+    run.trials.iter().for_each(|it| writer.add(it).unwrap());
     writer.finish(false).unwrap()
 }
 
@@ -136,7 +136,7 @@ fn values_below_zero_are_ranked_but_have_no_ratio() {
     let said = "R=2 W=2 has the lowest drift: -20, against -10 for R=1 W=1.";
     assert_eq!(answer(&of(&[-10.0, -20.0, 5.0])).sentence, said);
     assert!(answer(&of(&[-10.0, -10.01])).sentence.contains("not statistically significant"));
-    let found = difference_of(&of(&[-20.0]), &of(&[-10.0]), &[]).unwrap();
+    let found = difference(&of(&[-20.0]), &of(&[-10.0]), &[]).unwrap();
     let refused = Guard::parse("drift > 1.1x").unwrap().fails(&found).unwrap_err();
     assert!(refused.contains("below zero"), "{refused}");
 }
@@ -162,13 +162,13 @@ fn direction_and_least_sample_come_from_the_row() {
     assert!(Guard::parse("failures_ms > 0.9x").unwrap_err().contains("what you wish for"));
 
     let needy = row("needy", Direction::Lower).needs(LeastSample::OperationsPerTrial(5_000));
-    register(needy.computed(|it: &TrialRecord| it.counters.get("probes").copied())).unwrap();
-    let RunRecord { info, mut trials, .. } = run("{lowest: needy}", "failures_ms", &values);
+    register(needy.computed(|it: &Trial| it.counters.get("probes").copied())).unwrap();
+    let Run { info, mut trials, .. } = run("{lowest: needy}", "failures_ms", &values);
     for trial in &mut trials {
         let probes = f64::from(100 * trial.cell.r + trial.cell.repeat);
         trial.counters.insert("probes".into(), probes);
     }
-    let found = answer(&RunRecord::new(info, trials));
+    let found = answer(&Run::new(info, trials));
     assert_eq!(found.choices[0].values, [103.0]);
     assert!(found.outcome == Outcome::Undecided && found.sentence.contains("needs 5,000"));
 }
@@ -179,7 +179,7 @@ fn a_comparison_claims_only_what_bounds_allow() {
     let guard = Guard::parse("depth > 1.2x").unwrap();
     let compare = |values: [Value; 2]| {
         let [before, after] = values.map(|it| run("null", "depth", &[it]));
-        let found = difference_of(&before, &after, &[]).unwrap();
+        let found = difference(&before, &after, &[]).unwrap();
         let line = found.lines.iter().find(|it| it.figure == "depth").unwrap();
         (line.is_real, guard.fails(&found).ok(), found.text(200))
     };
@@ -202,10 +202,10 @@ fn a_build_without_the_metric_takes_its_row_from_the_files() {
     let folder = tempfile::tempdir().unwrap();
     let mut run = run("{highest: foreign}", "foreign", &[Value::Number(1.0)]);
     let mut writer = RunWriter::create(folder.path(), &run.info, "").unwrap();
-    let refused = add_record(&mut writer, &run.trials[0]).unwrap_err().to_string();
+    let refused = writer.add(&run.trials[0]).unwrap_err().to_string();
     assert!(refused.contains("`foreign`, which was not registered"), "{refused}");
     run.trials[0].values.clear();
-    add_record(&mut writer, &run.trials[0]).unwrap();
+    writer.add(&run.trials[0]).unwrap();
     let file = r#"[{"name": "foreign", "words": "hit rate", "title": "hit rate", "unit": "share",
         "direction": "higher", "scale": "additive", "least_sample": {"operations_per_trial": 10},
         "value": {"bounds": {"low": 0.25, "high": 0.5}}}]"#;

@@ -3,8 +3,8 @@
 
 use crate::metric::recorded::MESSAGES_PER_OPERATION;
 use crate::record::{
-    Axes, BACKEND_LABEL, FaultWindow, Impact, Mode, PROCESSES, RunInfo, RunRecord, SIMULATION,
-    Stage, TrialRecord, latencies,
+    Axes, BACKEND_LABEL, FaultWindow, Impact, Mode, PROCESSES, Run, RunInfo, SIMULATION, Stage,
+    Trial, latencies,
 };
 use crate::sample::{self, Matrix, summary};
 use crate::summary::Summary;
@@ -12,7 +12,7 @@ use crate::verdict::Outcome;
 
 /// Five repeats of R=1 and R=2 on a `near` and a `far` network, whose reads take so many
 /// milliseconds, and 1 % more in each repeat.
-fn run(answer: &str, [near, far]: [[f64; 2]; 2]) -> RunRecord {
+fn run(answer: &str, [near, far]: [[f64; 2]; 2]) -> Run {
     let (levels, workloads) = (&[(1, 1), (2, 2)], &["near", "far"]);
     let mut trials =
         sample::trials(&Matrix { levels, workloads, rates: &[400.0], repeats: 5, seconds: 1 });
@@ -25,7 +25,7 @@ fn run(answer: &str, [near, far]: [[f64; 2]; 2]) -> RunRecord {
         trial.cell.labels.insert("faults".into(), name);
     }
     let answer = serde_yaml::from_str(answer).unwrap();
-    RunRecord::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
+    Run::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
 }
 
 fn column(summary: &Summary, heading: &str) -> Vec<String> {
@@ -41,13 +41,13 @@ fn a_lead_that_differs_between_loads_is_given_for_each() {
     let found = summary(run(FASTEST, [[0.2, 0.4], [0.2, 2.0]]));
     let said = "R=1 W=1 has the lowest read p50: 0.20 ms, with a lead over R=2 W=2 that varies.";
     assert_eq!(found.answer.sentence, said);
-    assert_eq!(found.table.headings, ["load", "R=1 W=1", "R=2 W=2", "difference"]);
+    assert_eq!(found.answer.table.headings, ["load", "R=1 W=1", "R=2 W=2", "difference"]);
     let rows = [
         ["far", "0.20 ms", "2.00 ms", "90 % lower (95 % CI 89.8 to 90.2 % lower)"],
         ["near", "0.20 ms", "0.40 ms", "50 % lower (95 % CI 49 to 51 % lower)"],
     ];
-    assert_eq!(found.table.rows, rows);
-    let equal = &summary(run(FASTEST, [[1.0, 1.0], [0.2, 2.0]])).table.rows[1][3];
+    assert_eq!(found.answer.table.rows, rows);
+    let equal = &summary(run(FASTEST, [[1.0, 1.0], [0.2, 2.0]])).answer.table.rows[1][3];
     assert!(equal.starts_with("not significant (95 % CI 2.3 % lower to"), "{equal}");
     let said = summary(run(FASTEST, [[0.2, 0.4], [1.0, 2.0]])).answer.sentence;
     assert!(said.contains("0.20 to 1.00 ms by load, 50 % below R=2 W=2 on average"), "{said}");
@@ -60,8 +60,8 @@ fn the_headline_says_whether_the_targets_were_met() {
         run.info.targets =
             vec![crate::record::Target { below_ms, ..sample::info().targets.remove(1) }];
         let found = summary(run);
-        assert!(found.answer.sentence.ends_with(&found.headline[1]));
-        found.headline[1].clone()
+        assert!(found.answer.sentence.ends_with(&found.answer.headline[1]));
+        found.answer.headline[1].clone()
     };
     assert_eq!(of(10.0), "Every choice met the targets: read p99 up to 2.00 ms (target 10 ms).");
     let missed = "R=2 W=2 missed a target: read p99 2.00 ms, wanted below 1.00 ms (far, 5 of 5 \
@@ -73,7 +73,7 @@ fn the_headline_says_whether_the_targets_were_met() {
 fn a_test_that_passes_beside_failed_requests_says_why() {
     let mut run = run(FASTEST, [[0.2, 0.4], [0.2, 2.0]]);
     (run.info.answer, run.info.expect) = (None, serde_yaml::from_str("read.p50 < 1s").unwrap());
-    let said = |run: &RunRecord| summary(run.clone()).answer.sentence;
+    let said = |run: &Run| summary(run.clone()).answer.sentence;
     assert_eq!(said(&run), "Passed: every choice met read p50 below 1,000 ms.");
     for trial in &mut run.trials {
         let outcomes = &mut trial.operations[0].outcomes;
@@ -93,11 +93,23 @@ fn a_test_with_several_failures_says_who_passed_and_lists_them() {
         summary(run)
     };
     let one = of("read.p50 < 1ms");
-    assert!(one.headline[0].starts_with("Failed: R=2 W=2: read p50 2") && one.table.is_empty());
+    assert!(
+        one.answer.headline[0].starts_with("Failed: R=2 W=2: read p50 2")
+            && one.answer.table.is_empty()
+    );
     let two = of("[read.p50 < 1ms, read.p75 < 1ms]");
-    assert_eq!(two.headline, ["Failed: R=2 W=2 did not meet what `expect` asks. R=1 W=1 met it."]);
-    assert!(two.table.rows[1][1].starts_with("read p75 2.00 ms, wanted below 1.00 ms"), "{two}");
-    assert_eq!(of("read.p50 < 0.1ms").headline, ["Failed: no choice met what `expect` asks."]);
+    assert_eq!(
+        two.answer.headline,
+        ["Failed: R=2 W=2 did not meet what `expect` asks. R=1 W=1 met it."]
+    );
+    assert!(
+        two.answer.table.rows[1][1].starts_with("read p75 2.00 ms, wanted below 1.00 ms"),
+        "{two}"
+    );
+    assert_eq!(
+        of("read.p50 < 0.1ms").answer.headline,
+        ["Failed: no choice met what `expect` asks."]
+    );
 }
 
 #[test]
@@ -108,10 +120,13 @@ fn each_case_can_have_its_own_answer() {
     run.design.for_each = Axes::One("faults".into());
     let found = summary(run.clone());
     assert_eq!(found.answer.outcome, Outcome::Best);
-    assert_eq!(found.headline, ["Which choice has the lowest read p50 depends on the case."]);
-    assert_eq!(found.table.rows[0][..3], ["far", "R=2 W=2", "1.00 ms"]);
-    assert_eq!(found.table.rows[1][..3], ["near", "R=1 W=1", "0.20 ms"]);
-    assert!(found.table.rows[0][3].starts_with("50 % below R=1 W=1 (95 % CI"));
+    assert_eq!(
+        found.answer.headline,
+        ["Which choice has the lowest read p50 depends on the case."]
+    );
+    assert_eq!(found.answer.table.rows[0][..3], ["far", "R=2 W=2", "1.00 ms"]);
+    assert_eq!(found.answer.table.rows[1][..3], ["near", "R=1 W=1", "0.20 ms"]);
+    assert!(found.answer.table.rows[0][3].starts_with("50 % below R=1 W=1 (95 % CI"));
     assert_eq!(column(&found, "load"), ["far", "far", "near", "near"]);
     assert_eq!(column(&found, "note"), ["", "best", "best", ""]);
 
@@ -119,8 +134,8 @@ fn each_case_can_have_its_own_answer() {
     let sole = summary(run);
     let said =
         "Across 4 cases, read p50 ranges from R=1 W=1, near (0.20 ms) to R=1 W=1, far (2.00 ms).";
-    assert_eq!(sole.headline, [said]);
-    assert_eq!(sole.table.rows[0], ["R=1 W=1, far", "2.00 ms"]);
+    assert_eq!(sole.answer.headline, [said]);
+    assert_eq!(sole.answer.table.rows[0], ["R=1 W=1, far", "2.00 ms"]);
 }
 
 #[test]
@@ -148,7 +163,7 @@ fn the_names_of_a_figure_hold_everywhere_unless_they_are_taken() {
     };
     let named = of(serde_json::json!({ "1,1": "Weak", "far": "WAN" }));
     assert!(named.answer.sentence.starts_with("Weak has the lowest"), "{named}");
-    assert_eq!([&named.table.headings[1], &named.table.rows[0][0]], ["Weak", "WAN"]);
+    assert_eq!([&named.answer.table.headings[1], &named.answer.table.rows[0][0]], ["Weak", "WAN"]);
     assert_eq!(column(&named, "choice")[..2], ["Weak", "R=2 W=2"]);
     assert!(named.text(200).contains("Weak = R=1 W=1; WAN = far"));
     let clash = of(serde_json::json!({ "R=1 W=1": "R=2 W=2", "far": "x", "near": "x" }));
@@ -176,7 +191,7 @@ fn the_cases_of_one_setting_are_named_alike() {
         trial.cell.labels.insert("replication.read_repair".into(), value.into());
     }
     run.design.for_each = Axes::One("read_repair".into());
-    let names = Vec::from_iter(summary(run).cases.into_iter().map(|it| it.name));
+    let names = Vec::from_iter(summary(run).answer.cases.into_iter().map(|it| it.name));
     assert_eq!(names, ["read_repair blocking", "read_repair none"]);
 }
 
@@ -211,11 +226,10 @@ fn added_repeats_make_the_test_stricter() {
 }
 
 /// A pause at 3 s of 25, after which clients recover in so many seconds.
-fn pause(trial: &mut TrialRecord, recovered_s: Option<f64>) {
+fn pause(trial: &mut Trial, recovered_s: Option<f64>) {
     let before = Stage { acknowledged: 1_000, response_p99_us: 500, ..Stage::default() };
     let impact = Some(Impact { before, recovered_s, ..Impact::default() });
-    let (what, node) = ("pause".into(), "n1".into());
-    trial.faults = vec![FaultWindow { what, node, from_s: 3.0, to_s: 3.25, impact }];
+    trial.faults = vec![FaultWindow { impact, ..sample::fault("pause", "n1", 3.0, 3.25) }];
     (trial.measured_s, trial.cell.mode) = (25.0, Mode::Open { rate: 16.0 });
 }
 

@@ -3,14 +3,14 @@
 
 use crate::metric::Metric;
 use crate::metric::recorded::LOST_WRITES;
-use crate::record::{Hidden, Ledger, RunInfo, RunRecord, Value};
+use crate::record::{Hidden, Ledger, Run, RunInfo, Value};
 use crate::sample::{self, Matrix, summary};
 use crate::summary::Summary;
 use crate::verdict::Outcome;
 
 /// Three trials of R=1 W=1 that saw these losses and may hide more, and three of R=2 W=2 that have
 /// lost exactly `rival` writes.
-fn run(answer: &str, seen: [u32; 3], rival: u32) -> RunRecord {
+fn run(answer: &str, seen: [u32; 3], rival: u32) -> Run {
     let (levels, workloads) = (&[(1, 1), (2, 2)], &["a"]);
     let mut trials =
         sample::trials(&Matrix { levels, workloads, rates: &[400.0], repeats: 3, seconds: 1 });
@@ -22,7 +22,7 @@ fn run(answer: &str, seen: [u32; 3], rival: u32) -> RunRecord {
         trial.measures.extend((lost > 0 || !may_hide).then(|| LOST_WRITES.of(lost.into(), 1_000)));
     }
     let answer = serde_yaml::from_str(answer).unwrap();
-    RunRecord::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
+    Run::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
 }
 
 fn lost(summary: &Summary) -> Vec<String> {

@@ -5,7 +5,7 @@ use crate::metric::recorded::{
     DETECTION_TIME_S, MESSAGES_PER_OPERATION, MISTAKES_PER_PEER_HOUR, ROUNDS_TO_INFORM_ALL,
     STALE_READS_SHARE,
 };
-use crate::record::{BACKEND_LABEL, Measure, RunInfo, TrialRecord};
+use crate::record::{BACKEND_LABEL, Measure, RunInfo, Trial};
 use crate::sample::{self, Matrix};
 use crate::summary::Summary;
 use crate::writer::RunWriter;
@@ -19,7 +19,7 @@ const NATS_PER_PHI: f64 = 2.302_6;
 const SOURCE: &str = "φ·2.3026·mean − η/2 + E[delay]";
 
 /// A trial without load, with these labels and measures.
-fn trial(labels: &[(&str, &str)], measures: Vec<Measure>) -> TrialRecord {
+fn trial(labels: &[(&str, &str)], measures: Vec<Measure>) -> Trial {
     let matrix =
         Matrix { levels: &[(1, 1)], workloads: &["a"], rates: &[50.0], repeats: 1, seconds: 0 };
     let mut trial = sample::trials(&matrix).remove(0);
@@ -33,7 +33,7 @@ fn trial(labels: &[(&str, &str)], measures: Vec<Measure>) -> TrialRecord {
     trial
 }
 
-fn write(dir: &Path, backend: &str, trials: Vec<TrialRecord>) -> Summary {
+fn write(dir: &Path, backend: &str, trials: Vec<Trial>) -> Summary {
     let info = RunInfo { backend: backend.to_string(), ..sample::info() };
     let mut writer = RunWriter::create(dir, &info, "").unwrap();
     for (index, mut trial) in trials.into_iter().enumerate() {
@@ -45,7 +45,7 @@ fn write(dir: &Path, backend: &str, trials: Vec<TrialRecord>) -> Summary {
 
 /// The φ detector at some thresholds and losses: it is 3 % slower than the form says, and wrong
 /// only at low thresholds.
-fn detectors() -> Vec<TrialRecord> {
+fn detectors() -> Vec<Trial> {
     let mut trials = Vec::new();
     for loss in ["0", "0.05"] {
         for threshold in [1.0, 2.0, 4.0, 8.0] {

@@ -4,7 +4,7 @@
 use crate::compare::Guard;
 use crate::compare::gate::{Split, difference_within};
 use crate::metric::Metric;
-use crate::record::{Mode, RunInfo, RunRecord, TrialRecord};
+use crate::record::{Mode, Run, RunInfo, Trial};
 use crate::sample::{self, Matrix};
 use crate::verdict::Outcome;
 use crate::verdict::search::RateSearch;
@@ -13,7 +13,7 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use rayon::prelude::*;
 
 /// A trial that has only its memory, so that thousands of runs are quick.
-fn bare_trial() -> TrialRecord {
+fn bare_trial() -> Trial {
     let matrix =
         Matrix { levels: &[(2, 2)], workloads: &["a"], rates: &[9.0], repeats: 1, seconds: 1 };
     let mut trial = sample::trials(&matrix).remove(0);
@@ -23,9 +23,9 @@ fn bare_trial() -> TrialRecord {
     trial
 }
 
-fn empty_run(answer: &str) -> RunRecord {
+fn empty_run(answer: &str) -> Run {
     let answer = serde_yaml::from_str(answer).unwrap();
-    RunRecord::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, Vec::new())
+    Run::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, Vec::new())
 }
 
 /// A factor around 1, whose logarithm has this deviation.
@@ -117,7 +117,7 @@ struct Design {
 
 impl Design {
     /// The choices `old` and `new`, which has `ratio` times as much, with common seeds.
-    fn run(self, bare: &TrialRecord, seed: u64, ratio: f64) -> RunRecord {
+    fn run(self, bare: &Trial, seed: u64, ratio: f64) -> Run {
         let random = &mut Xoshiro256PlusPlus::seed_from_u64(seed);
         let mut run = empty_run(&format!("{{lowest: {}, where: []}}", self.metric()));
         for (load, repeat) in
@@ -143,7 +143,7 @@ impl Design {
     }
 
     /// In how many runs a ranking has a winner, and in how many a gate fails.
-    fn alarms(self, runs: u64, ratio: f64, edit: fn(&mut RunRecord)) -> [u64; 2] {
+    fn alarms(self, runs: u64, ratio: f64, edit: fn(&mut Run)) -> [u64; 2] {
         let (spec, bare) =
             (serde_json::json!({"matrix": {"binary": ["old", "new"]}}), bare_trial());
         let guards = [Guard::parse(&format!("{} > 1x", self.metric())).unwrap()];
@@ -175,7 +175,7 @@ fn pairs_raise_a_false_alarm_in_at_most_5_of_100_runs() {
 fn only_trials_with_equal_seeds_are_compared_in_pairs() {
     let design = Design { loads: 1, repeats: 6, deviations: [0.3, 0.01], adds_up: false };
     assert_eq!(design.alarms(20, 1.05, |_| {}), [20; 2]);
-    let edits: [fn(&mut RunRecord); 3] = [
+    let edits: [fn(&mut Run); 3] = [
         // As releases before 0.5 gave them.
         |run| (1..).zip(&mut run.trials).for_each(|(place, it)| it.seed = place),
         // A retry, and a trial that is missing.
@@ -193,7 +193,7 @@ fn choices_with_the_same_luck_count_once_between_two_runs() {
     let bare = bare_trial();
     let differ = |seed: &u64| {
         let [before, after] = [0, 1].map(|side| design.run(&bare, 2 * seed + side, 1.0));
-        let found = crate::compare::trust::difference_of(&before, &after, &[]).unwrap();
+        let found = crate::compare::trust::difference(&before, &after, &[]).unwrap();
         found.lines.iter().any(|it| it.is_real)
     };
     // As two independent cells, they would differ in about 70 runs.

@@ -3,16 +3,16 @@
 
 use crate::error::ReportError;
 use crate::record::{
-    Example, FaultEffect, FaultKind, FaultName, FaultWindow, Impact, Ledger, Trial, TrialRecord,
+    Example, FaultEffect, FaultKind, FaultName, FaultWindow, Impact, Ledger, Trial,
 };
 use crate::render::render;
 use crate::sample::{self, Matrix};
 use crate::store::reader::read;
-use crate::writer::{RunWriter, add_record, run_directory};
+use crate::writer::{RunWriter, run_directory};
 use std::fs;
 use std::path::Path;
 
-fn small() -> Vec<TrialRecord> {
+fn small() -> Vec<Trial> {
     let mut trials = sample::trials(&Matrix {
         levels: &[(1, 1), (3, 3)],
         workloads: &["ycsb_a"],
@@ -21,11 +21,8 @@ fn small() -> Vec<TrialRecord> {
         seconds: 4,
     });
     trials[0].faults.push(FaultWindow {
-        what: "stop".into(),
-        node: "n2".into(),
-        from_s: 1.0,
-        to_s: 2.0,
         impact: Some(Impact { longest_outage_s: 0.25, ..Impact::default() }),
+        ..sample::fault("stop", "n2", 1.0, 2.0)
     });
     trials
 }
@@ -56,7 +53,7 @@ fn what_became_of_the_writes_is_in_the_summary_on_the_page_and_in_a_plot() {
     assert_eq!(file("ledger.csv").lines().count(), 4);
 }
 
-fn write(dir: &Path, trials: &[TrialRecord], interrupted: bool) -> String {
+fn write(dir: &Path, trials: &[Trial], interrupted: bool) -> String {
     let mut writer = RunWriter::create(dir, &sample::info(), "name: quorum\n").unwrap();
     trials.iter().for_each(|trial| writer.add(trial).unwrap());
     writer.finish(interrupted).unwrap().to_string()
@@ -91,10 +88,7 @@ fn a_redrawn_report_is_the_first_one_byte_for_byte() {
     let trials = small();
     let text = write(folder.path(), &trials, false);
     // Not assert_eq: the histograms of a failure would fill the screen.
-    assert!(
-        read(folder.path()).unwrap().trials.iter().eq(trials.iter().map(|it| &it.trial)),
-        "trials differ from what was written"
-    );
+    assert!(read(folder.path()).unwrap().trials == trials, "trials differ from what was written");
     let before = contents(folder.path());
     assert!(before.iter().all(|(name, bytes)| !name.contains("partial") && !bytes.is_empty()));
 
@@ -131,7 +125,7 @@ fn a_run_that_was_killed_says_so_and_keeps_its_finished_trials() {
     fs::write(half_written.join("trial.json"), "{\"id\":").unwrap();
 
     let summary = render(folder.path()).unwrap();
-    assert_eq!(summary.record().trials.len(), 1);
+    assert_eq!(summary.run().trials.len(), 1);
     assert!(summary.to_string().contains("INTERRUPTED after 1 finished trial\n"));
 }
 
@@ -394,7 +388,7 @@ fn what_the_formats_cannot_carry_is_refused_before_it_is_written() {
     let folder = tempfile::tempdir().unwrap();
     let mut writer = RunWriter::create(folder.path(), &sample::info(), "").unwrap();
     let good = small().remove(0);
-    let mut refuse = |change: fn(&mut TrialRecord), reason: &str| {
+    let mut refuse = |change: fn(&mut Trial), reason: &str| {
         let mut trial = good.clone();
         change(&mut trial);
         let error = writer.add(&trial).unwrap_err().to_string();
@@ -448,7 +442,7 @@ fn a_rate_that_missed_a_condition_is_not_called_kept() {
     let words = |wanted: &str| {
         let mut info = sample::info();
         info.answer = serde_yaml::from_str(wanted).unwrap();
-        let run = crate::record::RunRecord::new(info, small()[..1].to_vec());
+        let run = crate::record::Run::new(info, small()[..1].to_vec());
         let text = sample::summary(run).text(120);
         ["  kept\n", "  MISSED\n", "\nMISSED "].map(|word| text.contains(word))
     };
@@ -471,14 +465,13 @@ fn the_kind_of_a_fault_is_recorded_beside_its_label_and_prevails() {
     let folder = tempfile::tempdir().unwrap();
     let kind = FaultKind::new(FaultName::Other("flood".into())).with(FaultEffect::SkewsClock);
     let mut writer = RunWriter::create(folder.path(), &sample::info(), "").unwrap();
-    let trial = small().remove(0).trial;
-    let twice = TrialRecord::new(trial.clone(), vec![kind.clone(); 2]);
-    assert!(add_record(&mut writer, &twice).unwrap_err().to_string().contains("one kind for each"));
-    add_record(&mut writer, &TrialRecord::new(trial.clone(), vec![kind.clone()])).unwrap();
+    let mut trial = small().remove(0);
+    trial.faults[0].kind = kind;
+    writer.add(&trial).unwrap();
     let text = fs::read(folder.path().join("trials/001/trial.json")).unwrap();
-    assert_eq!(TrialRecord::from_json(&text).unwrap().fault_kinds, [kind]);
-    // Earlier releases read it as a `Trial`, and write only that.
     assert_eq!(serde_json::from_slice::<Trial>(&text).unwrap().faults, trial.faults);
-    let old = TrialRecord::from_json(&serde_json::to_vec(&trial).unwrap()).unwrap();
-    assert_eq!(old.fault_kinds, [FaultKind::new(FaultName::Stop)]);
+    let mut old: serde_json::Value = serde_json::from_slice(&text).unwrap();
+    old["faults"][0].as_object_mut().unwrap().remove("kind");
+    let old: Trial = serde_json::from_value(old).unwrap();
+    assert_eq!(old.faults[0].kind, FaultKind::new(FaultName::Stop));
 }

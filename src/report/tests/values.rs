@@ -3,9 +3,7 @@
 
 use crate::metric::recorded::{BALANCE, MOVING_P99_MS};
 use crate::metric::{self, Estimate, Metric};
-use crate::record::{
-    Latencies, MachineUse, Mode, RunInfo, RunRecord, Selection, TrialRecord, latencies,
-};
+use crate::record::{Latencies, MachineUse, Mode, Run, RunInfo, Selection, Trial, latencies};
 use crate::sample::{self, Matrix, summary};
 use crate::summary::Summary;
 use crate::tables::measure_tables;
@@ -16,13 +14,13 @@ use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// Five repeats of R=1 and R=2, each edited by its R and its repeat.
-fn run(answer: &str, edit: impl Fn(&mut TrialRecord, u32, u32)) -> RunRecord {
+fn run(answer: &str, edit: impl Fn(&mut Trial, u32, u32)) -> Run {
     let (levels, workloads) = (&[(1, 1), (2, 2)], &["ycsb_a"]);
     let mut trials =
         sample::trials(&Matrix { levels, workloads, rates: &[400.0], repeats: 5, seconds: 1 });
     trials.iter_mut().for_each(|it| edit(it, it.cell.r, it.cell.repeat));
     let answer = serde_yaml::from_str(answer).unwrap();
-    RunRecord::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
+    Run::new(RunInfo { answer, targets: Vec::new(), ..sample::info() }, trials)
 }
 
 fn constant(ms: u32) -> Latencies {
@@ -31,7 +29,7 @@ fn constant(ms: u32) -> Latencies {
     all
 }
 
-fn reads_take(trial: &mut TrialRecord, service_ms: u32, lag_ms: u32) {
+fn reads_take(trial: &mut Trial, service_ms: u32, lag_ms: u32) {
     trial.operations[0].service = constant(service_ms);
     trial.operations[0].response = constant(service_ms + lag_ms);
     trial.schedule.lag = constant(lag_ms);
@@ -86,7 +84,7 @@ fn other_programs_set_trials_aside_unless_all_are_asked_for() {
         }
     });
     let all = Presentation { selection: Selection::All, intervals: true };
-    let (usual, all) = (summary(run.clone()), Summary::of("run".as_ref(), run, &all));
+    let (usual, all) = (summary(run.clone()), Summary::new("run".as_ref(), run, &all));
     assert_eq!(column(&usual, "read p99 (ms)"), ["13.0", "22.0"]);
     assert_eq!(column(&usual, "trials"), ["5", "3 of 5"]);
     // The logarithms of 21 to 25 have a mean of 3.1336 and an error of 0.0308; t(4) is 2.776.
@@ -103,7 +101,7 @@ fn a_measure_has_one_value_and_one_count_in_all_tables() {
             sample::disturb(it);
         }
     }));
-    let cell = &cells::groups(&found.record().trials)[0];
+    let cell = &cells::groups(&found.run().trials)[0];
     assert_eq!(column(&found, "balance (mean/max)")[0], "0.3 (n=5)");
     assert_eq!(measure_tables::of(cell, &BALANCE.of(0.0, 0)).unwrap().number(), "0.3 (n=5)");
     assert_eq!(found.answer.choices[0].values, [0.3]);

@@ -2,25 +2,25 @@
 
 use super::{Place, Role, Setting, Settings};
 use crate::collect::grouped;
-use crate::record::{Aliases, Cell, RunRecord, TrialRecord};
+use crate::record::{Aliases, Cell, Run, Trial};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// A planned or a finished trial: its cell, and its number of records.
-pub type Trial<'a> = (&'a Cell, u64);
+pub type Coordinates<'a> = (&'a Cell, u64);
 
-pub(crate) fn of_records(trials: &[TrialRecord]) -> Vec<Trial<'_>> {
+pub(crate) fn of_records(trials: &[Trial]) -> Vec<Coordinates<'_>> {
     trials.iter().map(|it| (&it.cell, it.records)).collect()
 }
 
-pub(crate) fn settings(trials: &[Trial<'_>]) -> Settings {
+pub(crate) fn settings(trials: &[Coordinates<'_>]) -> Settings {
     let places = trials.iter().map(|&(cell, records)| Place { run: 0, id: "", cell, records });
     Settings::of(&[(String::new(), &Value::Null)], &Vec::from_iter(places))
 }
 
 /// What the figures of a run call the values of its settings. The first name of a value counts,
 /// unless another value has it.
-pub(crate) fn aliases(run: &RunRecord) -> Aliases {
+pub(crate) fn aliases(run: &Run) -> Aliases {
     let figures = run.design.figures.as_array().into_iter().flatten();
     let renames = figures.filter_map(|it| it["rename"].as_object()).flatten();
     let (settings, mut all) = (settings(&of_records(&run.trials)), BTreeMap::new());
@@ -79,9 +79,9 @@ impl Setting {
 ///
 /// # Errors
 /// A sentence that says which settings are allowed.
-pub fn split(
+pub fn split_cases(
     names: &[String],
-    trials: &[Trial<'_>],
+    trials: &[Coordinates<'_>],
     seeks_capacity: bool,
 ) -> Result<Vec<(String, Vec<usize>)>, String> {
     split_with(names, trials, seeks_capacity, &Aliases::default())
@@ -89,7 +89,7 @@ pub fn split(
 
 pub(crate) fn split_with(
     names: &[String],
-    trials: &[Trial<'_>],
+    trials: &[Coordinates<'_>],
     seeks_capacity: bool,
     aliases: &Aliases,
 ) -> Result<Vec<(String, Vec<usize>)>, String> {

@@ -3,22 +3,22 @@
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number;
-use crate::record::{Aliases, BACKEND_LABEL, Cell, Mode, OperationResult, TrialRecord, deciding};
+use crate::record::{Aliases, BACKEND_LABEL, Cell, Mode, OperationResult, Trial, deciding};
 use std::collections::BTreeMap;
 
 /// The repeats of one cell that count, in the order of execution.
 pub(crate) struct Group<'a> {
     pub cell: &'a Cell,
     /// The calm ones; only where there is none, the disturbed ones.
-    pub trials: Vec<&'a TrialRecord>,
+    pub trials: Vec<&'a Trial>,
     /// The disturbed ones, too: a broken promise counts wherever it was seen.
-    pub all: Vec<&'a TrialRecord>,
+    pub all: Vec<&'a Trial>,
     /// Disturbed trials, whether they count or not.
     pub disturbed: usize,
 }
 
 /// Groups by everything but the repeat, in the order of first appearance.
-pub(crate) fn groups(trials: &[TrialRecord]) -> Vec<Group<'_>> {
+pub(crate) fn groups(trials: &[Trial]) -> Vec<Group<'_>> {
     let mut groups: Vec<Group<'_>> = Vec::new();
     for trial in trials {
         match groups.iter_mut().find(|group| same_cell(group.cell, &trial.cell)) {
@@ -42,12 +42,12 @@ pub(crate) fn groups(trials: &[TrialRecord]) -> Vec<Group<'_>> {
 }
 
 /// Whether the trials that decide are disturbed ones.
-pub(crate) fn is_disturbed(trials: &[&TrialRecord]) -> bool {
+pub(crate) fn is_disturbed(trials: &[&Trial]) -> bool {
     deciding(trials).iter().any(|trial| trial.is_disturbed())
 }
 
 /// How many trials were disturbed, and by what the first few were.
-pub(crate) fn disturbances(trials: &[TrialRecord]) -> Option<String> {
+pub(crate) fn disturbances(trials: &[Trial]) -> Option<String> {
     let all = Vec::from_iter(trials.iter().filter(|it| it.is_disturbed()));
     let first =
         all.iter().take(3).map(|it| format!(". Trial {}: {}", it.id, it.disturbances().join("; ")));
@@ -58,7 +58,7 @@ pub(crate) fn disturbances(trials: &[TrialRecord]) -> Option<String> {
 }
 
 /// `SATURATED` or `FAILING` for the trials of a cell, with a count unless it holds for all.
-pub(crate) fn troubles(trials: &[&TrialRecord]) -> Vec<String> {
+pub(crate) fn troubles(trials: &[&Trial]) -> Vec<String> {
     let each = Vec::from_iter(deciding(trials).into_iter().map(|it| it.trouble()));
     let counted = |word: &str| match each.iter().filter(|it| **it == Some(word)).count() {
         count if count < each.len() => format!("{word} in {count} of {}", each.len()),
@@ -140,7 +140,7 @@ pub(crate) struct Names {
 }
 
 impl Names {
-    pub fn of(trials: &[TrialRecord]) -> Self {
+    pub fn of(trials: &[Trial]) -> Self {
         let mut values: BTreeMap<&str, Vec<Option<&String>>> = BTreeMap::new();
         let keys = trials.iter().flat_map(|trial| trial.cell.labels.keys());
         for key in keys.collect::<std::collections::BTreeSet<_>>() {

@@ -5,8 +5,7 @@ use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number;
 use crate::record::{
-    Aliases, BACKEND_LABEL, Cell, LEVEL_LABEL, Mode, TARGET_LABEL, TWIN_LABEL, TrialRecord,
-    deciding,
+    Aliases, BACKEND_LABEL, Cell, LEVEL_LABEL, Mode, TARGET_LABEL, TWIN_LABEL, Trial, deciding,
 };
 use quorate_checks::statistics::{compare, slope};
 use std::cell::OnceCell;
@@ -60,7 +59,7 @@ struct Decision<'a> {
 /// One choice, with its trials at each load of the table.
 pub struct Choice<'a> {
     pub name: String,
-    pub at: Vec<Vec<&'a TrialRecord>>,
+    pub at: Vec<Vec<&'a Trial>>,
     /// Whether the failures of the others are held against its own.
     pub contends: bool,
 }
@@ -79,7 +78,7 @@ pub struct Grid<'a> {
 
 impl<'a> Load<'a> {
     /// The load apart from how much of it is offered.
-    pub fn without_rate(&self) -> (&'a str, &BTreeMap<&'a str, &'a str>) {
+    pub(crate) fn without_rate(&self) -> (&'a str, &BTreeMap<&'a str, &'a str>) {
         (self.workload, &self.world)
     }
 }
@@ -132,7 +131,7 @@ pub fn share_a_load<'a>(cells: impl Iterator<Item = &'a Cell>) -> bool {
 
 impl<'a> Grid<'a> {
     /// The trials of a choice at a load, and those of its twin.
-    pub fn with_twins(&self, trials: &[&'a TrialRecord], load: usize) -> Vec<&'a TrialRecord> {
+    pub fn with_twins(&self, trials: &[&'a Trial], load: usize) -> Vec<&'a Trial> {
         let twins = self.twin.iter().flat_map(|twin| &twin.at[load]);
         let twins = twins.filter(|twin| trials.iter().any(|it| same_choice(&it.cell, &twin.cell)));
         trials.iter().chain(twins).copied().collect()
@@ -148,20 +147,19 @@ impl<'a> Grid<'a> {
     }
 
     /// With `any_rate` a choice needs no trial at the rates of the others.
-    pub fn of(trials: &'a [TrialRecord], any_rate: bool) -> Grid<'a> {
+    pub fn of(trials: &'a [Trial], any_rate: bool) -> Grid<'a> {
         Grid::new(trials, Some(any_rate))
     }
 
     /// With all loads, also those that only some choices have. Not for comparisons.
-    pub fn whole(trials: &'a [TrialRecord]) -> Grid<'a> {
+    pub fn whole(trials: &'a [Trial]) -> Grid<'a> {
         Grid::new(trials, None)
     }
 
-    fn new(trials: &'a [TrialRecord], any_rate: Option<bool>) -> Grid<'a> {
+    fn new(trials: &'a [Trial], any_rate: Option<bool>) -> Grid<'a> {
         let aliases = Aliases::of(trials);
-        let is_twin = |trial: &TrialRecord| trial.cell.labels.contains_key(TWIN_LABEL);
-        let (twins, trials): (Vec<&TrialRecord>, Vec<&TrialRecord>) =
-            trials.iter().partition(|it| is_twin(it));
+        let is_twin = |trial: &Trial| trial.cell.labels.contains_key(TWIN_LABEL);
+        let (twins, trials): (Vec<&Trial>, Vec<&Trial>) = trials.iter().partition(|it| is_twin(it));
         let decisions = distinct(trials.iter().map(|trial| decision(&trial.cell)));
         let mut loads = distinct(trials.iter().chain(&twins).map(|trial| load(&trial.cell)));
         let loads_of = |choice: &Decision<'_>| -> Vec<Load<'_>> {
@@ -169,7 +167,7 @@ impl<'a> Grid<'a> {
             mine.map(|trial| load(&trial.cell)).collect()
         };
         let of = |choice: &Decision<'_>, at: &Load<'_>| {
-            let same = |it: &&&TrialRecord| decision(&it.cell) == *choice && load(&it.cell) == *at;
+            let same = |it: &&&Trial| decision(&it.cell) == *choice && load(&it.cell) == *at;
             trials.iter().filter(same).copied().collect::<Vec<_>>()
         };
         let is_tried = |at: &Load<'_>, choice| match any_rate {
@@ -202,7 +200,7 @@ impl<'a> Grid<'a> {
 
     /// What a trial had of a figure. Processor time is as it would be if the machine were as quick
     /// in every trial.
-    pub fn value(&self, metric: &Metric, trial: &TrialRecord) -> Option<f64> {
+    pub fn value(&self, metric: &Metric, trial: &Trial) -> Option<f64> {
         let value = metric.of(trial)?;
         match (self.steadying(metric), round_trip(trial)) {
             (Some((slope, usual)), Some(cost)) => Some(value * (slope * (usual - cost)).exp()),
@@ -211,7 +209,7 @@ impl<'a> Grid<'a> {
     }
 
     /// The metric in those trials of a cell that count.
-    pub fn values(&self, metric: &Metric, trials: &[&TrialRecord]) -> Vec<f64> {
+    pub fn values(&self, metric: &Metric, trials: &[&Trial]) -> Vec<f64> {
         metric.counted(trials).iter().filter_map(|trial| self.value(metric, trial)).collect()
     }
 
@@ -249,7 +247,7 @@ impl<'a> Grid<'a> {
     }
 
     /// The name of a trial's load, whatever its rate.
-    pub fn name_without_rate(&self, trial: &TrialRecord) -> String {
+    pub fn name_without_rate(&self, trial: &Trial) -> String {
         self.name_with(&load(&trial.cell), false)
     }
 
@@ -294,7 +292,7 @@ impl<'a> Grid<'a> {
 }
 
 /// The logarithm of what a round trip cost during a trial.
-fn round_trip(trial: &TrialRecord) -> Option<f64> {
+fn round_trip(trial: &Trial) -> Option<f64> {
     Some(trial.machine?.round_trip_us?.ln()).filter(|cost| cost.is_finite())
 }
 
@@ -302,7 +300,7 @@ fn round_trip(trial: &TrialRecord) -> Option<f64> {
 /// something of the choice, and must not be taken out.
 fn follows_the_choice(table: &Grid<'_>) -> bool {
     let costs = |choice: &Choice<'_>| -> Vec<Vec<f64>> {
-        let cost = |trial: &&TrialRecord| trial.machine?.round_trip_us;
+        let cost = |trial: &&Trial| trial.machine?.round_trip_us;
         choice.at.iter().map(|trials| trials.iter().filter_map(cost).collect()).collect()
     };
     let all: Vec<_> = table.choices.iter().map(costs).collect();
@@ -311,7 +309,7 @@ fn follows_the_choice(table: &Grid<'_>) -> bool {
 
 fn steadying(table: &Grid<'_>) -> Option<(f64, f64)> {
     let cells = table.choices.iter().chain(&table.twin).flat_map(|choice| &choice.at);
-    let point = |trial: &&TrialRecord| Some((round_trip(trial)?, Metric::cpu().of(trial)?.ln()));
+    let point = |trial: &&Trial| Some((round_trip(trial)?, Metric::cpu().of(trial)?.ln()));
     let cells: Vec<Vec<(f64, f64)>> =
         cells.map(|cell| deciding(cell).iter().filter_map(point).collect()).collect();
     let all = cells.iter().flatten();

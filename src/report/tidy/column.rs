@@ -3,7 +3,7 @@
 use super::grain::last_percentile;
 use super::seconds;
 use crate::metric::{Metric, Statistic, Unit};
-use crate::record::{Expected, TrialRecord};
+use crate::record::{Expected, Trial};
 
 /// How a column is called.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -58,7 +58,7 @@ impl Column {
     }
 
     /// What a model predicts for a whole trial.
-    pub fn predicted<'a>(&self, trial: &'a TrialRecord) -> Option<&'a Expected> {
+    pub fn predicted<'a>(&self, trial: &'a Trial) -> Option<&'a Expected> {
         trial.measure(&self.header.name)?.expected.as_ref()
     }
 }

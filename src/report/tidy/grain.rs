@@ -5,7 +5,7 @@ use crate::collect::distinct;
 use crate::error::ReportError;
 use crate::metric::{self, LONGEST_OUTAGE, Metric, Unit};
 use crate::record::{
-    ALL, Latencies, TrialRecord, Value, at_percentile, is_kind, is_kind_name, latencies,
+    ALL, Latencies, Trial, Value, at_percentile, is_kind, is_kind_name, latencies,
 };
 use quorate_checks::latencies::add;
 
@@ -75,7 +75,7 @@ impl Grain {
     }
 
     /// The metrics that are listed for these trials. [`Grain::metric`] takes any percentile.
-    pub fn metrics(self, trials: &[TrialRecord]) -> Vec<Column> {
+    pub fn metrics(self, trials: &[Trial]) -> Vec<Column> {
         let operations = trials.iter().flat_map(|it| &it.operations);
         let mut kinds = distinct([ALL].into_iter().chain(operations.map(|it| it.kind.as_str())));
         kinds.extend(kinds[1..].iter().any(|it| is_kind(it, "write")).then_some("write"));
@@ -156,7 +156,7 @@ impl Grain {
 }
 
 /// The acknowledged operations of a kind.
-pub(crate) fn operations(trial: &TrialRecord, kind: &str) -> u64 {
+pub(crate) fn operations(trial: &Trial, kind: &str) -> u64 {
     trial.operations.iter().filter(|it| includes(kind, &it.kind)).map(|it| it.response.len()).sum()
 }
 

@@ -1,6 +1,6 @@
 //! The tidy table: a row for each trial, a column for each setting and each metric.
 //!
-//! A row is a [`TrialRecord`]. Settings are computed for all rows at once, and a metric on demand,
+//! A row is a [`Trial`]. Settings are computed for all rows at once, and a metric on demand,
 //! by its row in the registry. A trial has further rows for each of its nodes, seconds or
 //! percentiles; [`Grain`] selects them.
 //!
@@ -22,6 +22,8 @@ mod settings;
 mod spec;
 pub(crate) mod variant;
 
+pub use cases::split_cases;
+pub use choices::{is_world, same_choice, same_load, share_a_load};
 pub(crate) use column::{Column, Header};
 pub(crate) use export::{digits, encode, write};
 pub(crate) use grain::{Grain, Row, TAIL_TICKS, last_percentile, operations};
@@ -31,7 +33,7 @@ pub(crate) use settings::{Level, Place, Role, Setting, Settings};
 
 use crate::collect::grouped;
 use crate::error::ReportError;
-use crate::record::{Admitted, OpenInfo, RunRecord, SIMULATION, TrialRecord, deciding};
+use crate::record::{Admitted, Run, RunInfo, SIMULATION, Trial, deciding};
 use crate::store::reader::read_spec;
 use cells::Group;
 use serde_json::Value;
@@ -42,7 +44,7 @@ use std::path::Path;
 /// A run with its folder and its experiment file.
 pub(crate) struct Source<'a> {
     pub dir: &'a Path,
-    pub run: &'a RunRecord,
+    pub run: &'a Run,
     pub spec: Value,
     pub admitted: Admitted,
 }
@@ -53,7 +55,7 @@ pub(crate) struct Record<'a> {
     pub source: usize,
     /// The same for all repeats of a cell in one run.
     pub cell: usize,
-    pub trial: &'a TrialRecord,
+    pub trial: &'a Trial,
     /// Under any selection of trials.
     pub was_disturbed: bool,
     pub was_cut: bool,
@@ -68,7 +70,7 @@ pub(crate) struct Table<'a> {
 }
 
 impl<'a> Source<'a> {
-    pub fn new(dir: &'a Path, run: &'a RunRecord, admitted: Admitted) -> Result<Self, ReportError> {
+    pub fn new(dir: &'a Path, run: &'a Run, admitted: Admitted) -> Result<Self, ReportError> {
         Ok(Self { dir, run, spec: read_spec(dir)?, admitted })
     }
 
@@ -78,11 +80,10 @@ impl<'a> Source<'a> {
 
     /// Whether the two runs agree in what no column tells.
     pub fn is_like(&self, other: &Self) -> bool {
-        let [own, others] =
-            [self, other].map(|Self { run: RunRecord { info, .. }, spec, .. }| {
-                let machine = (&info.provenance.cpu, info.provenance.cores, &spec["hosts"]);
-                (&info.experiment, &info.provenance.commit, machine, &spec["faults"])
-            });
+        let [own, others] = [self, other].map(|Self { run: Run { info, .. }, spec, .. }| {
+            let machine = (&info.provenance.cpu, info.provenance.cores, &spec["hosts"]);
+            (&info.experiment, &info.provenance.commit, machine, &spec["faults"])
+        });
         own == others
     }
 
@@ -103,7 +104,7 @@ impl<'a> Source<'a> {
 }
 
 /// Ranks the rates of a search, given the trials at one of them. The highest is its result.
-pub(crate) type Merit = fn(&OpenInfo, &[&TrialRecord]) -> (u8, f64);
+pub(crate) type Merit = fn(&RunInfo, &[&Trial]) -> (u8, f64);
 
 impl<'a> Table<'a> {
     pub fn of(sources: Vec<Source<'a>>, merit: Merit) -> Self {
@@ -145,11 +146,11 @@ impl<'a> Table<'a> {
         probes.collect()
     }
 
-    pub fn info(&self, row: usize) -> &'a OpenInfo {
+    pub fn info(&self, row: usize) -> &'a RunInfo {
         &self.sources[self.records[row].source].run.info
     }
 
-    pub fn trials(&self, rows: &[usize]) -> Vec<&'a TrialRecord> {
+    pub fn trials(&self, rows: &[usize]) -> Vec<&'a Trial> {
         rows.iter().map(|row| self.records[*row].trial).collect()
     }
 

@@ -2,10 +2,10 @@
 
 use super::{Header, Row};
 use crate::metric::Unit;
-use crate::record::{Latencies, ProcessUse, TrialRecord, at_percentile, usage};
+use crate::record::{Latencies, ProcessUse, Trial, at_percentile, usage};
 
 struct Node<'a> {
-    trial: &'a TrialRecord,
+    trial: &'a Trial,
     requests: f64,
     /// The requests of all nodes, and the number of nodes.
     total: f64,
@@ -36,7 +36,7 @@ pub(super) fn header(name: &str) -> Option<Header> {
     COLUMNS.iter().find(|it| it.0 == name).map(|it| Header::new(it.0, it.1, Unit::of(it.2)))
 }
 
-pub(super) fn rows(trial: &TrialRecord, metrics: &[&str], by_rank: bool) -> Vec<Row> {
+pub(super) fn rows(trial: &Trial, metrics: &[&str], by_rank: bool) -> Vec<Row> {
     let processes = usage::node_processes(trial);
     let requests = |name: &&str| trial.by_node.get(*name).map_or(0, Latencies::len);
     let mut names = Vec::from_iter(usage::nodes(trial));

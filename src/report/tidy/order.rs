@@ -1,10 +1,10 @@
 //! The order of the rows.
 
-use crate::record::{Cell, Mode, TrialRecord};
+use crate::record::{Cell, Mode, Trial};
 use std::cmp::Ordering;
 
 /// Trials may have been run in any order; people compare neighbours.
-pub(crate) fn sort(trials: &mut [TrialRecord]) {
+pub(crate) fn sort(trials: &mut [Trial]) {
     trials.sort_by(|a, b| by_coordinates(&a.cell, &b.cell));
     // The baseline of an axis of faults comes first.
     trials.sort_by_key(|it| it.cell.labels.contains_key("faults") && !it.faults.is_empty());

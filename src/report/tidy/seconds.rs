@@ -8,7 +8,7 @@ use super::{Header, Row, Source};
 use crate::error::ReportError;
 use crate::metric::{Metric, Unit};
 use crate::number;
-use crate::record::{ALL, Interval, Latencies, Mode, TrialRecord, at_percentile, is_kind_name};
+use crate::record::{ALL, Interval, Latencies, Mode, Trial, at_percentile, is_kind_name};
 use crate::store::hlog::Lines;
 use crate::store::{files, intervals};
 use std::collections::BTreeMap;
@@ -96,7 +96,7 @@ pub(super) fn header(name: &str) -> Option<Header> {
 
 pub(super) fn rows(
     Source { dir, run, .. }: &Source<'_>,
-    trial: &TrialRecord,
+    trial: &Trial,
     width_s: u32,
     metrics: &[&str],
 ) -> Result<Vec<Row>, ReportError> {
@@ -168,7 +168,7 @@ fn mean(rates: &[f64], seconds: Range<u64>) -> f64 {
 }
 
 /// NaN without a schedule.
-fn offered(trial: &TrialRecord, seconds: Range<u64>) -> f64 {
+fn offered(trial: &Trial, seconds: Range<u64>) -> f64 {
     match trial.cell.mode {
         Mode::Open { rate } if trial.offered_per_s.is_empty() => rate,
         _ => mean(&trial.offered_per_s, seconds),
@@ -184,7 +184,7 @@ pub(crate) fn is_of_nodes(name: &str) -> bool {
 /// For each node, the rows of the requests that it coordinated. Empty if they were not recorded.
 pub(crate) fn rows_by_node(
     dir: &Path,
-    trial: &TrialRecord,
+    trial: &Trial,
     width_s: u32,
     metrics: &[&str],
 ) -> Result<Vec<(String, Row)>, ReportError> {

@@ -5,7 +5,7 @@
 use super::cells::labelled;
 use super::choices::same_choice;
 use crate::collect::distinct;
-use crate::record::{Cell, Mode, TARGET_LABEL, TrialRecord};
+use crate::record::{Cell, Mode, TARGET_LABEL, Trial};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Variant {
@@ -31,7 +31,7 @@ pub(crate) struct Variants<'a> {
 }
 
 impl<'a> Variants<'a> {
-    pub fn of(trials: &'a [TrialRecord]) -> Self {
+    pub fn of(trials: &'a [Trial]) -> Self {
         let cells: Vec<&Cell> = trials.iter().map(|trial| &trial.cell).collect();
         let mut labels = distinct(cells.iter().flat_map(|cell| cell.labels.keys()));
         labels.retain(|label| {

@@ -2,16 +2,16 @@
 
 use super::decide::{Decision, Finding};
 use super::result::{Answer, Outcome};
-use crate::record::OpenInfo;
+use crate::record::RunInfo;
 
 /// One sentence for each quality that a strategy lacks.
-pub(super) fn warnings(info: &OpenInfo) -> impl Iterator<Item = String> {
+pub(super) fn warnings(info: &RunInfo) -> impl Iterator<Item = String> {
     let lacking = info.strategies.iter().filter(|it| !it.is_broken);
     lacking.map(|it| format!("T{}.", &it.clause()[1..]))
 }
 
 /// Replaces the conclusion of a run with a broken strategy.
-pub(super) fn conclude(answer: &mut Answer, decision: &Decision, info: &OpenInfo) {
+pub(super) fn conclude(answer: &mut Answer, decision: &Decision, info: &RunInfo) {
     let broken = Vec::from_iter(info.strategies.iter().filter(|it| it.is_broken));
     if broken.is_empty() {
         return;

@@ -3,7 +3,7 @@
 
 use super::{Question, Reason, is_uneven, may_be_own};
 use crate::collect::distinct;
-use crate::record::{Cell, LATE_MS, Mode, OpenInfo, TrialRecord, Value, deciding};
+use crate::record::{Cell, LATE_MS, Mode, RunInfo, Trial, Value, deciding};
 use crate::tidy::cells::Group;
 use quorate_checks::statistics::{ALPHA, fisher, heads};
 
@@ -14,9 +14,9 @@ pub(crate) struct Capacity<'a> {
     pub surely_kept: f64,
     /// The significance level of its comparisons.
     level: f64,
-    info: &'a OpenInfo,
+    info: &'a RunInfo,
     /// Those that count, at all rates.
-    trials: Vec<&'a TrialRecord>,
+    trials: Vec<&'a Trial>,
 }
 
 /// Whether so many of the trials at one rate tell on which side of the capacity it is: all of them,
@@ -25,38 +25,38 @@ pub(super) fn is_sure(agreeing: usize, trials: usize) -> bool {
     agreeing == trials || heads(agreeing, trials) <= ALPHA / 2.0
 }
 
-fn surely_sustains(info: &OpenInfo, trials: &[&TrialRecord]) -> bool {
+fn surely_sustains(info: &RunInfo, trials: &[&Trial]) -> bool {
     let counted = deciding(trials);
     let met = counted.iter().filter(|it| info.is_met_in(it)).count();
     is_sure(met, counted.len()) && info.sustains(trials)
 }
 
 /// Whether most of the deciding trials at one rate were good.
-pub(crate) fn is_kept(trials: &[&TrialRecord], is_good: impl Fn(&TrialRecord) -> bool) -> bool {
+pub(crate) fn is_kept(trials: &[&Trial], is_good: impl Fn(&Trial) -> bool) -> bool {
     let trials = deciding(trials);
     2 * trials.iter().filter(|trial| is_good(trial)).count() > trials.len()
 }
 
 /// Highest for the result of a search: the lower bound of the capacity. Without one, the highest
 /// rate that most trials sustained, or else the lowest tried.
-pub(crate) fn search_merit(info: &OpenInfo, trials: &[&TrialRecord]) -> (u8, f64) {
+pub(crate) fn search_merit(info: &RunInfo, trials: &[&Trial]) -> (u8, f64) {
     match info.sustains(trials) {
         true => (1 + u8::from(surely_sustains(info, trials)), offered(trials[0])),
         false => (0, -offered(trials[0])),
     }
 }
 
-pub(crate) fn offered(trial: &TrialRecord) -> f64 {
+pub(crate) fn offered(trial: &Trial) -> f64 {
     if let Mode::Open { rate } = trial.cell.mode { rate } else { 0.0 }
 }
 
-fn is_crowded(trial: &TrialRecord) -> bool {
+fn is_crowded(trial: &Trial) -> bool {
     trial.is_disturbed() && !may_be_own(trial)
 }
 
 impl<'a> Capacity<'a> {
     /// From the trials at each rate.
-    pub fn new<'b>(info: &'a OpenInfo, cells: impl Iterator<Item = &'b [&'a TrialRecord]>) -> Self
+    pub fn new<'b>(info: &'a RunInfo, cells: impl Iterator<Item = &'b [&'a Trial]>) -> Self
     where
         'a: 'b,
     {
@@ -76,7 +76,7 @@ impl<'a> Capacity<'a> {
     /// From the cells of a run that differ only in their rate. None if the run does not ask for the
     /// highest rate, has no such cell, or has a closed loop among them.
     pub fn of(
-        info: &'a OpenInfo,
+        info: &'a RunInfo,
         groups: &[Group<'a>],
         is_own: impl Fn(&Cell) -> bool,
     ) -> Option<Self> {
@@ -108,7 +108,7 @@ impl<'a> Capacity<'a> {
     }
 
     /// Whether other programs or late sends may be why a trial missed its rate.
-    fn is_excused(&self, trial: &TrialRecord) -> bool {
+    fn is_excused(&self, trial: &Trial) -> bool {
         let punctual = || {
             let mut trial = trial.clone();
             trial.operations.iter_mut().for_each(|it| it.response = it.service.clone());
@@ -121,13 +121,13 @@ impl<'a> Capacity<'a> {
     }
 
     /// Whether a trial missed its rate even at its optimistic bound.
-    fn has_missed(&self, trial: &TrialRecord) -> bool {
+    fn has_missed(&self, trial: &Trial) -> bool {
         !self.info.is_met_in(trial) && !self.is_excused(trial)
     }
 
     /// Why it is not shown to be below `other`, although it missed a rate that `other` sustained.
     pub fn doubt(&self, other: &Capacity<'_>) -> Option<Reason> {
-        let is_between = |it: &&&TrialRecord| self.kept < offered(it) && offered(it) <= other.kept;
+        let is_between = |it: &&&Trial| self.kept < offered(it) && offered(it) <= other.kept;
         let mut between = self.trials.iter().filter(is_between).peekable();
         between.peek()?;
         Some(match self.doubtful_miss() {
@@ -150,8 +150,8 @@ impl<'a> Capacity<'a> {
     }
 
     /// The trials above the sustained rate that can bound it.
-    fn above(&self) -> Vec<&'a TrialRecord> {
-        let counts = |it: &&TrialRecord| !it.cut && offered(it) > self.kept && !is_crowded(it);
+    fn above(&self) -> Vec<&'a Trial> {
+        let counts = |it: &&Trial| !it.cut && offered(it) > self.kept && !is_crowded(it);
         self.trials.iter().copied().filter(counts).collect()
     }
 

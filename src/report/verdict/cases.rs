@@ -5,7 +5,7 @@ use super::headline::{AMONG, Headline};
 use super::reason::Advice;
 use super::result::{Answer, Judged, Outcome};
 use super::{Question, render, warnings};
-use crate::record::{Aliases, RunRecord};
+use crate::record::{Aliases, Run};
 use crate::text::Sheet;
 use crate::tidy::cases::{of_records, split_with};
 use crate::tidy::choices::Grid;
@@ -14,8 +14,8 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// The answer within one case.
-#[derive(Clone, Debug, Serialize)]
-pub struct Case {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub(crate) struct Case {
     pub name: String,
     pub answer: Answer,
 }
@@ -44,7 +44,7 @@ pub(super) struct Cases {
 /// By the id of a trial: `best`, `tied` or `ruled out`, if its choice is one of these.
 pub(crate) type Standings = BTreeMap<String, &'static str>;
 
-pub(super) fn standings(decision: &Decision, answer: &Answer, run: &RunRecord) -> Standings {
+pub(super) fn standings(decision: &Decision, answer: &Answer, run: &Run) -> Standings {
     let is_tied = |name: &str| decision.rows.iter().any(|it| it.name == name && it.is_tied);
     let has_ties = decision.rows.iter().any(|it| it.is_tied);
     let mut all = Standings::new();
@@ -65,7 +65,7 @@ pub(super) fn standings(decision: &Decision, answer: &Answer, run: &RunRecord) -
 
 impl Cases {
     /// None if the run asks for one answer, or has only one case.
-    pub fn of(run: &RunRecord) -> Option<Cases> {
+    pub fn of(run: &Run) -> Option<Cases> {
         let names = Some(run.design.for_each.names()).filter(|it| !it.is_empty())?;
         let (trials, aliases) = (of_records(&run.trials), Aliases::of(&run.trials));
         let parts = split_with(names, &trials, run.info.seeks_capacity(), &aliases);
@@ -83,7 +83,7 @@ impl Cases {
         Some(cases)
     }
 
-    fn add(&mut self, name: String, run: &RunRecord, rules: Rules) {
+    fn add(&mut self, name: String, run: &Run, rules: Rules) {
         let decision = decide(&run.info, &run.trials, rules);
         let (mut answer, advice) = render::answer(&decision, &[], run);
         self.advice.add(advice);
@@ -100,7 +100,7 @@ impl Cases {
     }
 
     /// The best choices of the next case, their value, and a note.
-    fn row(&mut self, decision: &Decision, answer: &mut Answer, run: &RunRecord) -> [String; 3] {
+    fn row(&mut self, decision: &Decision, answer: &mut Answer, run: &Run) -> [String; 3] {
         let none = if answer.outcome == Outcome::NoneMeets { "none" } else { "no verdict" };
         let Some((goal, leader)) = decision.goal.as_ref().zip(decision.rows.first()) else {
             return [none.into(), String::new(), answer.sentence.clone()];
@@ -196,7 +196,7 @@ impl Cases {
     }
 
     /// Replaces the ranking in `answer`. Returns a row for each case.
-    pub fn conclude(&self, answer: &mut Answer, run: &RunRecord) -> Sheet {
+    pub fn conclude(&self, answer: &mut Answer, run: &Run) -> Sheet {
         let choices = self.all.iter().flat_map(|Case { name, answer }| {
             answer.choices.iter().map(move |it| match answer.choices.len() {
                 1 => Judged { name: name.clone(), ..it.clone() },

@@ -5,17 +5,16 @@ use super::capacity::{Capacity, search_merit};
 use super::goal::{Goal, metrics_named};
 use crate::collect::{distinct, grouped};
 use crate::metric::Metric;
-use crate::record::{BACKEND_LABEL, Cell, RunRecord, TARGET_LABEL, TrialRecord, Value};
+use crate::record::{BACKEND_LABEL, Cell, Run, TARGET_LABEL, Trial, Value};
 use crate::tidy::cases::aliases;
 use crate::tidy::cells::{Group, groups};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 
 /// For a run whose trials have been selected.
-pub(crate) fn complete(run: &mut RunRecord) {
+pub(crate) fn complete(run: &mut Run) {
     for (found, bounds) in capacities(run) {
-        let is_at =
-            |it: &&mut TrialRecord| Cell { repeat: found.repeat, ..it.cell.clone() } == found;
+        let is_at = |it: &&mut Trial| Cell { repeat: found.repeat, ..it.cell.clone() } == found;
         for trial in run.trials.iter_mut().filter(is_at) {
             trial.values.insert(Metric::capacity().name().into(), bounds);
         }
@@ -27,7 +26,7 @@ pub(crate) fn complete(run: &mut RunRecord) {
 }
 
 /// Obtains each windowed metric of the question once: that decodes a histogram for every second.
-fn keep_windows(RunRecord { info, trials, .. }: &mut RunRecord) {
+fn keep_windows(Run { info, trials, .. }: &mut Run) {
     let limits = [info.target_limits(), info.stated_limits(), info.expected_limits()].concat();
     let ranked = Vec::from_iter(info.goal().iter().flat_map(Goal::metrics).cloned());
     let mut named = distinct(ranked.into_iter().chain(limits.into_iter().map(|it| it.metric)));
@@ -42,7 +41,7 @@ fn keep_windows(RunRecord { info, trials, .. }: &mut RunRecord) {
 }
 
 /// Each capacity, with the cell at its lower bound.
-fn capacities(RunRecord { info, trials, .. }: &RunRecord) -> Vec<(Cell, Value)> {
+fn capacities(Run { info, trials, .. }: &Run) -> Vec<(Cell, Value)> {
     let groups = if info.seeks_capacity() { groups(trials) } else { Vec::new() };
     let of = |choice: Cell| {
         let is_own = |cell: &Cell| cell.at_any_rate() == choice;
@@ -57,12 +56,12 @@ fn capacities(RunRecord { info, trials, .. }: &RunRecord) -> Vec<(Cell, Value)> 
 
 /// A counter that a trial lacks is 0 if a trial on the same backend, store and build has it, and
 /// otherwise not measured. Before version 0.5, trials omitted those that stayed at zero.
-fn mark_absent_counters(RunRecord { info, trials, .. }: &mut RunRecord) {
+fn mark_absent_counters(Run { info, trials, .. }: &mut Run) {
     let (goal, expected) = (info.goal(), info.expected());
     let named = goal.iter().flat_map(Goal::metrics).chain(metrics_named(&expected)).cloned();
     let recorded = BTreeSet::from_iter(trials.iter().flat_map(|it| it.counters.keys()));
     let all = Vec::from_iter(recorded.into_iter().map(|it| Metric::counter(it)).chain(named));
-    let origin = |it: &&mut TrialRecord| {
+    let origin = |it: &&mut Trial| {
         [BACKEND_LABEL, TARGET_LABEL, "binary"].map(|name| it.cell.labels.get(name).cloned())
     };
     for mut peers in grouped(trials.iter_mut(), origin) {

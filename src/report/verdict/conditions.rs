@@ -5,7 +5,7 @@ use super::observe::{Bounds, Sample, UNBOUNDED, unexercised};
 use super::reason::Reason;
 use crate::metric::{LeastSample, Metric};
 use crate::number;
-use crate::record::{LATE_MS, TrialRecord};
+use crate::record::{LATE_MS, Trial};
 use quorate_checks::statistics::{ALPHA, against, heads};
 
 /// A limit that this many trials all miss is violated.
@@ -84,7 +84,7 @@ pub(super) fn worst(checks: impl IntoIterator<Item = Check>) -> Option<Check> {
 }
 
 /// Checks a limit in one cell. A ceiling on the latency of writes applies to each kind of write.
-pub(crate) fn check(limit: &Limit, trials: &[&TrialRecord]) -> Check {
+pub(crate) fn check(limit: &Limit, trials: &[&Trial]) -> Check {
     let figures = match limit.is_ceiling() {
         true => limit.metric.by_kind(trials),
         false => vec![limit.metric.clone()],
@@ -97,7 +97,7 @@ pub(crate) fn check(limit: &Limit, trials: &[&TrialRecord]) -> Check {
 }
 
 /// Checks that the trials of a choice, at all its loads together, exercised a limit.
-pub(super) fn exercised(limit: &Limit, trials: &[&TrialRecord]) -> Check {
+pub(super) fn exercised(limit: &Limit, trials: &[&Trial]) -> Check {
     let reason = match trials.iter().any(|it| limit.metric.applies_to(it)) {
         true => unexercised(&limit.metric, trials),
         false => Some(Reason::NotMeasured),
@@ -105,7 +105,7 @@ pub(super) fn exercised(limit: &Limit, trials: &[&TrialRecord]) -> Check {
     Check::new(limit, reason.map_or(Status::Met, Status::Unknown))
 }
 
-fn check_one(limit: &Limit, trials: &[&TrialRecord]) -> Check {
+fn check_one(limit: &Limit, trials: &[&Trial]) -> Check {
     // A busy machine excuses no counterexample.
     let trials = if limit.is_promise() { trials.to_vec() } else { limit.metric.counted(trials) };
     let sample = sample(limit, &trials);
@@ -139,8 +139,8 @@ fn check_one(limit: &Limit, trials: &[&TrialRecord]) -> Check {
 }
 
 /// Against a limit, a failed request is a slow one and a stale read in the warm-up is a stale read.
-fn sample(limit: &Limit, trials: &[&TrialRecord]) -> Sample {
-    let observe = |trial: &&TrialRecord| {
+fn sample(limit: &Limit, trials: &[&Trial]) -> Sample {
+    let observe = |trial: &&Trial| {
         // `Limit::seen` has the failures of a percentile of response times.
         let censored = f64::from(limit.metric.percentile().is_none());
         let mut observed = Sample::of(&limit.metric, &[trial], censored).bounds.pop();
@@ -178,7 +178,7 @@ fn summary(limit: &Limit, sample: &Sample) -> Option<Bounds> {
 }
 
 /// A ceiling on a share needs a sample with room for three events (the rule of three).
-fn too_coarse(limit: &Limit, trials: &[&TrialRecord]) -> Option<Reason> {
+fn too_coarse(limit: &Limit, trials: &[&Trial]) -> Option<Reason> {
     let Limit { metric, value, .. } = limit;
     let (found, needed) = (metric.population(trials), (3.0 / value).round());
     let applies =

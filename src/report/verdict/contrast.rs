@@ -8,7 +8,7 @@ use super::result::Ratio;
 use crate::metric::recorded::NOT_FOUND_SHARE;
 use crate::metric::{Bias, Metric};
 use crate::number::{self, mean};
-use crate::record::{TrialRecord, deciding};
+use crate::record::{Trial, deciding};
 use crate::tidy::choices::Grid;
 use quorate_checks::statistics::{ALPHA, Comparison, against, fisher, permutation};
 use std::slice::from_ref;
@@ -88,7 +88,7 @@ fn is_near(metric: &Metric, high: &Values, low: &Values, tolerance: f64, luck: L
 /// other's widen its bounds.
 pub(crate) fn samples(
     metric: &Metric,
-    cells: [&[&TrialRecord]; 2],
+    cells: [&[&Trial]; 2],
     accepts_failures: bool,
 ) -> [Sample; 2] {
     let failed = cells.map(|cell| metric.failures().map_or(0.0, |it| it.mean(cell)));
@@ -97,11 +97,7 @@ pub(crate) fn samples(
 }
 
 /// Why a metric may look better in `own` than in `other` although the store is not.
-pub(crate) fn bias(
-    metric: &Metric,
-    own: &[&TrialRecord],
-    other: &[&TrialRecord],
-) -> Option<Reason> {
+pub(crate) fn bias(metric: &Metric, own: &[&Trial], other: &[&Trial]) -> Option<Reason> {
     let more = |of: Metric, times: f64, by: f64| {
         of != *metric && of.mean(own) > times * of.mean(other) + by
     };
@@ -119,7 +115,7 @@ pub(crate) fn bias(
 }
 
 /// Whether other programs were much busier during one side's trials.
-pub(crate) fn is_uneven(sides: [&[&TrialRecord]; 2]) -> bool {
+pub(crate) fn is_uneven(sides: [&[&Trial]; 2]) -> bool {
     let [a, b] = sides.map(|trials| {
         let each = trials.iter().map(|it| it.machine.map_or(0.0, |it| it.crowd()));
         number::median(&Vec::from_iter(each)).unwrap_or_default()
@@ -128,7 +124,7 @@ pub(crate) fn is_uneven(sides: [&[&TrialRecord]; 2]) -> bool {
 }
 
 /// Whether each repeat ran its loads back to back, so that a slow minute hit all of them.
-fn ran_in_a_row(all: &[&TrialRecord]) -> bool {
+fn ran_in_a_row(all: &[&Trial]) -> bool {
     all.iter().all(|one| {
         let repeat = all.iter().filter(|it| it.cell.repeat == one.cell.repeat);
         let places: Vec<f64> = repeat.filter_map(|it| it.id.parse().ok()).collect();
@@ -168,7 +164,7 @@ impl Contrast {
     pub fn of(
         goal: &Goal,
         table: &Grid<'_>,
-        sides: [&[Vec<&TrialRecord>]; 2],
+        sides: [&[Vec<&Trial>]; 2],
         tolerance: f64,
     ) -> Contrast {
         let metric = &goal.metric;
@@ -257,9 +253,9 @@ fn size(metric: &Metric, pairs: &[[Sample; 2]], luck: Luck) -> (Option<Compariso
 }
 
 /// The samples at each load, except where neither side has anything but zero.
-fn pairs(goal: &Goal, table: &Grid<'_>, sides: [&[Vec<&TrialRecord>]; 2]) -> Vec<[Sample; 2]> {
+fn pairs(goal: &Goal, table: &Grid<'_>, sides: [&[Vec<&Trial>]; 2]) -> Vec<[Sample; 2]> {
     let metric = &goal.metric;
-    let pair = |(a, b): (&Vec<&TrialRecord>, &Vec<&TrialRecord>)| {
+    let pair = |(a, b): (&Vec<&Trial>, &Vec<&Trial>)| {
         if table.is_steadied(metric) {
             return [a, b].map(|cell| {
                 let mut sample = Sample::default();
@@ -283,7 +279,7 @@ fn pairs(goal: &Goal, table: &Grid<'_>, sides: [&[Vec<&TrialRecord>]; 2]) -> Vec
 }
 
 /// Biases that no bound and no default condition covers. Throughput has paid for its stalls.
-fn unfair(metric: &Metric, sides: [&[Vec<&TrialRecord>]; 2]) -> Option<Reason> {
+fn unfair(metric: &Metric, sides: [&[Vec<&Trial>]; 2]) -> Option<Reason> {
     let [own, other] = sides.map(|cells| Vec::from_iter(cells.iter().flat_map(|it| deciding(it))));
     let stalls = bias(metric, &own, &other)
         .filter(|it| *it == Reason::ClosedLoop && *metric != Metric::rate());

@@ -11,7 +11,7 @@ use super::{Question, flaws, implied};
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number::mean;
-use crate::record::{Design, OpenInfo, TrialRecord, Value, deciding};
+use crate::record::{Design, RunInfo, Trial, Value, deciding};
 use crate::tidy::cells::{Group, groups};
 use crate::tidy::choices::{Choice, Grid, Load};
 use quorate_checks::statistics::{ALPHA, holm};
@@ -126,13 +126,13 @@ impl Row {
         self.checks.iter().filter(|it| it.is_missed()).count()
     }
 
-    pub fn cells<'a>(&self, table: &Grid<'a>) -> Vec<Vec<&'a TrialRecord>> {
+    pub fn cells<'a>(&self, table: &Grid<'a>) -> Vec<Vec<&'a Trial>> {
         let choice = table.choices.iter().chain(&table.twin).find(|it| it.name == self.name);
         choice.iter().flat_map(|it| self.loads.iter().map(|load| it.at[*load].clone())).collect()
     }
 }
 
-pub(super) fn decide(info: &OpenInfo, trials: &[TrialRecord], rules: Rules) -> Decision {
+pub(super) fn decide(info: &RunInfo, trials: &[Trial], rules: Rules) -> Decision {
     let mut decision = decide_once(info, trials, rules);
     if let Some(all) = with_disturbed(trials) {
         decision = reconcile(decision, decide_once(info, &all, rules), &groups(trials));
@@ -146,21 +146,21 @@ pub(super) fn decide(info: &OpenInfo, trials: &[TrialRecord], rules: Rules) -> D
 }
 
 /// Whether a trial was disturbed, but not by other programs. A store's fsyncs can cause steal time.
-pub(crate) fn may_be_own(trial: &TrialRecord) -> bool {
+pub(crate) fn may_be_own(trial: &Trial) -> bool {
     trial.is_disturbed() && trial.machine.is_some_and(|it| it.crowd() <= 1.0)
 }
 
 /// The trials with the disturbed ones counted, except those that other programs disturbed in a
 /// cell with enough quiet ones. None if that changes nothing.
-pub(crate) fn with_disturbed(trials: &[TrialRecord]) -> Option<Vec<TrialRecord>> {
+pub(crate) fn with_disturbed(trials: &[Trial]) -> Option<Vec<Trial>> {
     let groups = groups(trials);
-    let counts = |group: &Group<'_>, it: &TrialRecord| {
+    let counts = |group: &Group<'_>, it: &Trial| {
         it.is_disturbed()
             && !group.is_disturbed()
             && (may_be_own(it) || group.trials.len() < ENOUGH)
     };
     let all = groups.iter().flat_map(|group| group.all.iter().map(|it| (*it, counts(group, it))));
-    let copy = |(it, counts): (&TrialRecord, bool)| {
+    let copy = |(it, counts): (&Trial, bool)| {
         let mut copy = it.clone();
         copy.disturbed.retain(|_| !counts);
         copy
@@ -205,7 +205,7 @@ fn reconcile(mut quiet: Decision, all: Decision, groups: &[Group<'_>]) -> Decisi
     quiet
 }
 
-fn decide_once(info: &OpenInfo, trials: &[TrialRecord], rules: Rules) -> Decision {
+fn decide_once(info: &RunInfo, trials: &[Trial], rules: Rules) -> Decision {
     let goal = goal(info, trials);
     let mut table = Grid::of(trials, goal.as_ref().is_some_and(Goal::seeks_rate));
     let (mut rows, mut floor) = (Vec::new(), None);
@@ -238,7 +238,7 @@ fn decide_once(info: &OpenInfo, trials: &[TrialRecord], rules: Rules) -> Decisio
     Decision { outcome: outcome(&found, info, trials), ..found }
 }
 
-fn outcome(decision: &Decision, info: &OpenInfo, trials: &[TrialRecord]) -> Outcome {
+fn outcome(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Outcome {
     let is_test = info.expect.is_some() && info.answer.is_none();
     let is_corrupt = !flaws(trials).is_empty();
     let has_skipped = !info.skipped.is_empty();
@@ -262,7 +262,7 @@ fn outcome(decision: &Decision, info: &OpenInfo, trials: &[TrialRecord]) -> Outc
 
 /// What the experiment asks for. The default is the least CPU or, where that is not measured, the
 /// lowest median latency. None if no trial has the metric, or if the run compares backends.
-fn goal(info: &OpenInfo, trials: &[TrialRecord]) -> Option<Goal> {
+fn goal(info: &RunInfo, trials: &[Trial]) -> Option<Goal> {
     if info.answer.is_none() && info.has_both_backends() {
         return None;
     }
@@ -305,7 +305,7 @@ fn check_choice(
 }
 
 /// `expect` passes only what is met: an unknown condition fails a test.
-fn unmet(info: &OpenInfo, trials: &[TrialRecord]) -> Vec<(String, Check)> {
+fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<(String, Check)> {
     let (table, limits, mut unmet) = (Grid::whole(trials), info.expected_limits(), Vec::new());
     for choice in &table.choices {
         // A search overloads the store on purpose.
@@ -322,7 +322,7 @@ fn unmet(info: &OpenInfo, trials: &[TrialRecord]) -> Vec<(String, Check)> {
 }
 
 struct Ranking<'a> {
-    info: &'a OpenInfo,
+    info: &'a RunInfo,
     goal: &'a Goal,
     table: &'a Grid<'a>,
     stated: Vec<Limit>,
@@ -333,7 +333,7 @@ struct Ranking<'a> {
 
 impl<'a> Ranking<'a> {
     fn new<'t: 'a>(
-        info: &'a OpenInfo,
+        info: &'a RunInfo,
         goal: &'a Goal,
         table: &'a mut Grid<'t>,
         rules: Rules,
@@ -417,7 +417,7 @@ impl<'a> Ranking<'a> {
         row
     }
 
-    fn sample(&self, cell: &[&TrialRecord]) -> Sample {
+    fn sample(&self, cell: &[&Trial]) -> Sample {
         Sample::of(&self.goal.metric, &self.goal.metric.counted(cell), 0.0)
     }
 
@@ -429,7 +429,7 @@ impl<'a> Ranking<'a> {
             Some(Reason::Bracketed) => it.high,
             _ => it.value,
         };
-        let values = |cell: &Vec<&TrialRecord>| match self.table.is_steadied(metric) {
+        let values = |cell: &Vec<&Trial>| match self.table.is_steadied(metric) {
             true => self.table.values(metric, cell),
             false => self.sample(cell).bounds.iter().map(value).collect(),
         };
@@ -521,7 +521,7 @@ impl<'a> Ranking<'a> {
     /// Why the leader's own value is unknown, even if it has no rival.
     fn untested(&self, row: &Row) -> Option<Reason> {
         let (metric, cells) = (&self.goal.metric, row.cells(self.table));
-        let of_cell = |cell: &Vec<&TrialRecord>| {
+        let of_cell = |cell: &Vec<&Trial>| {
             let sample = self.sample(cell);
             let is_partial = |it: &Reason| matches!(it, Reason::Unfinished | Reason::HiddenLoss(_));
             // A metric need not exist at every load.

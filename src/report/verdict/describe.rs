@@ -3,7 +3,7 @@
 use crate::collect::distinct;
 use crate::metric::{self, Metric};
 use crate::number;
-use crate::record::TrialRecord;
+use crate::record::Trial;
 use crate::tidy::backends::pairs;
 use crate::tidy::cells::{Group, groups};
 use crate::tidy::choices::Grid;
@@ -11,7 +11,7 @@ use crate::words::{first_few, list};
 
 /// The result of a run without an objective: the range of what `measure` asks for, and of the
 /// main metrics.
-pub(super) fn run(trials: &[TrialRecord]) -> String {
+pub(super) fn run(trials: &[Trial]) -> String {
     let (table, metrics) = (Grid::whole(trials), main_metrics(trials));
     let asked = metric::headlines(trials);
     let range = |metric: &Metric| {
@@ -44,7 +44,7 @@ pub(super) fn run(trials: &[TrialRecord]) -> String {
 }
 
 /// The result of a run that compares backends: each metric in the cell where they differ most.
-pub(super) fn backends(trials: &[TrialRecord]) -> Option<String> {
+pub(super) fn backends(trials: &[Trial]) -> Option<String> {
     let groups = groups(trials);
     let pairs = pairs(&groups);
     let widest = |metric: Metric| {
@@ -66,7 +66,7 @@ pub(super) fn backends(trials: &[TrialRecord]) -> Option<String> {
     Some(format!("Where {} differs most from {}: {gaps}.", other?, reference?))
 }
 
-fn main_metrics(trials: &[TrialRecord]) -> Vec<Metric> {
+fn main_metrics(trials: &[Trial]) -> Vec<Metric> {
     let rate = trials.iter().any(|it| it.cell.mode.is_closed()).then_some(Metric::rate());
     let served = trials.iter().flat_map(|it| &it.operations).find(|it| !it.response.is_empty());
     let latency = served.map(|it| Metric::latency(&it.kind, 50.0));

@@ -7,7 +7,7 @@
 
 use crate::collect::distinct;
 use crate::metric::Metric;
-use crate::record::{TrialRecord, deciding};
+use crate::record::{Trial, deciding};
 use crate::tidy::choices::{Choice, Grid, decisions};
 use quorate_checks::statistics::f_tail;
 use serde::{Deserialize, Serialize};
@@ -87,7 +87,7 @@ fn points(table: &Grid<'_>, metric: &Metric) -> Vec<Point> {
     let has_zero = metric.is_of_events() || trials.any(|it| metric.of(it) == Some(0.0));
     let mut points = Vec::new();
     for load in 0..table.loads.len() {
-        let point = |trial: &TrialRecord| {
+        let point = |trial: &Trial| {
             let value =
                 table.value(metric, trial).filter(|it| *it > 0.0 || !metric.is_of_events())?;
             Some((if has_zero { value } else { value.ln() }, decisions(&trial.cell)))

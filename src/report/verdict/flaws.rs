@@ -3,7 +3,7 @@
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number;
-use crate::record::TrialRecord;
+use crate::record::Trial;
 use crate::words::{first_few, list};
 
 pub(crate) struct Flaw {
@@ -14,11 +14,11 @@ pub(crate) struct Flaw {
     pub warning: String,
 }
 
-pub(crate) fn flaws(trials: &[TrialRecord]) -> Vec<Flaw> {
+pub(crate) fn flaws(trials: &[Trial]) -> Vec<Flaw> {
     invalid_data(trials).into_iter().chain(contradictions(trials)).collect()
 }
 
-fn invalid_data(trials: &[TrialRecord]) -> Option<Flaw> {
+fn invalid_data(trials: &[Trial]) -> Option<Flaw> {
     let all =
         trials.iter().flat_map(|trial| trial.operations.iter().map(move |it| (&trial.id, it)));
     let all =
@@ -36,7 +36,7 @@ fn invalid_data(trials: &[TrialRecord]) -> Option<Flaw> {
     (!places.is_empty()).then_some(Flaw { title, clause, warning })
 }
 
-fn contradictions(trials: &[TrialRecord]) -> Option<Flaw> {
+fn contradictions(trials: &[Trial]) -> Option<Flaw> {
     let affected = || trials.iter().filter(|it| !it.judged.contradicted.is_empty());
     let names = distinct(affected().flat_map(|it| &it.judged.contradicted));
     let what = names.into_iter().map(|it| Metric::find(it).map_or(it.clone(), |it| it.title()));

@@ -6,7 +6,7 @@ use crate::metric::recorded::{
     LOST_WRITES, PROMISES, READ_P99_MS, STALE_READS_SHARE, WRITE_P99_MS,
 };
 use crate::record::wanted::{Objective, TARGETS, Value as Required};
-use crate::record::{Conditions, Refused, Target, TrialRecord, Value, Wanted, is_kind, of_all};
+use crate::record::{Conditions, Refused, Target, Trial, Value, Wanted, is_kind, of_all};
 use crate::words::did_you_mean;
 
 /// The condition that no read is stale.
@@ -112,12 +112,6 @@ impl Goal {
     /// The x and y of a trade-off. None if the goal ranks by one metric.
     pub fn tradeoff(&self) -> Option<[Metric; 2]> {
         Some([self.against.clone()?, self.metric.clone()])
-    }
-
-    /// Whether a trial meets every condition.
-    pub fn is_met_by(&self, trial: &TrialRecord, targets: &[Target]) -> bool {
-        let mut limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
-        limits.all(|limit| limit.holds(trial))
     }
 
     /// The ceilings for tails of latency, in milliseconds. And false if a latency is compared
@@ -241,7 +235,7 @@ impl Limit {
     }
 
     /// What is held against it. Below a ceiling for a latency, failed operations count as slow.
-    pub(crate) fn seen(&self, trial: &TrialRecord) -> Option<f64> {
+    pub(crate) fn seen(&self, trial: &Trial) -> Option<f64> {
         let is_ceiling = !self.allows(f64::MAX);
         if let Some((kind, percentile)) = self.metric.percentile().filter(|_| is_ceiling) {
             let ms = trial.operations_of(kind).map(|all| of_all(all, percentile) / 1_000.0);
@@ -273,7 +267,7 @@ impl Limit {
 
     /// A trial that has no such operations has no slow ones, and one without deaths notices none
     /// late. Otherwise one without the metric meets nothing.
-    pub(crate) fn holds(&self, trial: &TrialRecord) -> bool {
+    pub(crate) fn holds(&self, trial: &Trial) -> bool {
         if let Value::Bounds { low, high } = self.metric.read(trial) {
             return self.allows(low) && self.allows(high);
         }

@@ -11,7 +11,7 @@ use super::result::Outcome;
 use crate::collect::distinct;
 use crate::metric::{Estimate, Metric};
 use crate::number::{self, percent, span_of_percent};
-use crate::record::{OpenInfo, TrialRecord};
+use crate::record::{RunInfo, Trial};
 use crate::text::Sheet;
 use crate::tidy::choices::Grid;
 use crate::words::{first_few, list, quoted};
@@ -215,7 +215,7 @@ impl Headline<'_> {
 }
 
 /// Whether the choices met the targets. None without targets, or if the result says so already.
-pub(super) fn targets(outcome: Outcome, info: &OpenInfo, trials: &[TrialRecord]) -> Option<String> {
+pub(super) fn targets(outcome: Outcome, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let limits = info.target_limits();
     let are_conditions = limits.iter().all(|it| info.stated_limits().contains(it));
     let is_said = match outcome {

@@ -6,7 +6,7 @@ use super::observe::by_faults;
 use super::reason::Reason;
 use crate::metric::recorded::{BROKEN_LINEARIZABILITY, LOST_UPDATES, LOST_WRITES, NOT_FOUND_SHARE};
 use crate::metric::{Bias, MOST_FAILED, Metric};
-use crate::record::{Mode, TrialRecord, kinds_of};
+use crate::record::{Mode, Trial, kinds_of};
 use crate::tidy::choices::Grid;
 
 /// If more than this share fails, the remaining operations say nothing.
@@ -18,7 +18,7 @@ fn below(metric: Metric, value: f64) -> Limit {
 
 impl Goal {
     /// Whether a trial kept up with its load.
-    pub fn keeps_up(&self, trial: &TrialRecord) -> bool {
+    pub(crate) fn keeps_up(&self, trial: &Trial) -> bool {
         let limit = self.refusal_limit(trial.cell.mode);
         !trial.saturated && limit.is_none_or(|it| it.seen(trial).is_none_or(|seen| it.allows(seen)))
     }
@@ -87,7 +87,7 @@ pub(super) fn limits(goal: &Goal, table: &Grid<'_>, load: usize) -> Vec<Limit> {
 }
 
 /// The default limit that a cell misses most clearly. They overlap, so one is enough to report.
-pub(super) fn missed(goal: &Goal, limits: &[Limit], trials: &[&TrialRecord]) -> Option<Check> {
+pub(super) fn missed(goal: &Goal, limits: &[Limit], trials: &[&Trial]) -> Option<Check> {
     let is_settled = goal.limits_failures() || goal.limit_on(&Metric::from(LOST_UPDATES)).is_some();
     let checks = limits.iter().map(|it| check(it, trials)).filter(Check::is_missed);
     super::conditions::worst(checks.map(|found| {
@@ -99,7 +99,7 @@ pub(super) fn missed(goal: &Goal, limits: &[Limit], trials: &[&TrialRecord]) -> 
 }
 
 /// A linearizable key refuses a conflicting update by design, where others may lose it.
-fn without_refusals(trial: &TrialRecord) -> TrialRecord {
+fn without_refusals(trial: &Trial) -> Trial {
     let mut copy = trial.clone();
     for it in
         copy.operations.iter_mut().filter(|it| trial.by_paxos && it.kind == "read_modify_write")
@@ -110,7 +110,7 @@ fn without_refusals(trial: &TrialRecord) -> TrialRecord {
 }
 
 /// What a choice must show at all its loads together before it is recommended.
-pub(super) fn overall(goal: &Goal, cells: &[Vec<&TrialRecord>], has_rivals: bool) -> Vec<Check> {
+pub(super) fn overall(goal: &Goal, cells: &[Vec<&Trial>], has_rivals: bool) -> Vec<Check> {
     let (all, mut found) = (cells.concat(), Vec::new());
     // A short run may not violate linearizability, but only intersecting quorums provide it.
     if goal.limit_on(&Metric::from(BROKEN_LINEARIZABILITY)).is_some()
@@ -118,7 +118,7 @@ pub(super) fn overall(goal: &Goal, cells: &[Vec<&TrialRecord>], has_rivals: bool
     {
         found.extend(Condition::Fresh.limits(&[]).iter().map(|it| check(it, &all)));
     }
-    let is_at_risk = |it: &&TrialRecord| {
+    let is_at_risk = |it: &&Trial| {
         it.judged.dead_at_once >= Some(it.cell.w as usize) && kinds_of(&[it]) != ["read"]
     };
     let durable = goal.limit_on(&Metric::from(LOST_WRITES)).filter(|it| !it.allows(1.0));

@@ -5,7 +5,7 @@ use super::decide::{Decision, Row};
 use super::result::Outcome;
 use crate::metric::Metric;
 use crate::number::significant;
-use crate::record::{TrialRecord, usage};
+use crate::record::{Trial, usage};
 use crate::tidy::choices::Grid;
 
 const PYTHON_TIME: &str = "strategy_python_time_ms";
@@ -24,8 +24,8 @@ struct Spent {
 }
 
 impl Spent {
-    fn of(trials: &[&TrialRecord]) -> Option<Spent> {
-        let ms = |it: &&TrialRecord| it.values.get(PYTHON_TIME)?.number();
+    fn of(trials: &[&Trial]) -> Option<Spent> {
+        let ms = |it: &&Trial| it.values.get(PYTHON_TIME)?.number();
         let timed = || trials.iter().filter(|it| ms(it).is_some());
         let seconds = timed().filter_map(ms).reduce(|sum, it| sum + it)? / 1e3;
         let cpu_s: f64 = timed().map(|it| usage::server_cpu_s(it)).sum();

@@ -44,7 +44,7 @@ mod question;
 mod reason;
 mod render;
 mod result;
-pub(crate) mod search;
+pub mod search;
 mod simulated;
 pub(crate) mod targets;
 #[cfg(test)]
@@ -53,7 +53,7 @@ pub(crate) mod tradeoff;
 mod warnings;
 
 use crate::number::percent;
-use crate::record::RunRecord;
+use crate::record::Run;
 use crate::text::Sheet;
 use crate::tidy::choices::Grid;
 use cases::Cases;
@@ -65,6 +65,7 @@ use decide::{Decision, Rules};
 pub(crate) use decide::{holm_at, may_be_own, with_disturbed};
 pub use effects::Effect;
 pub(crate) use flaws::flaws;
+pub use goal::{Condition, Goal, Limit, metrics_named};
 pub(crate) use observe::{Bounds, Sample, unexercised};
 pub(crate) use question::Question;
 pub(crate) use reason::{ANY_RUN, Reason, resume, search_advice};
@@ -74,33 +75,9 @@ use std::collections::BTreeSet;
 use tradeoff::Tradeoff;
 pub(crate) use warnings::looks;
 
-/// By default, the rate search stops when a sustained and a missed rate are within this ratio, so
-/// closer rates count as equal.
-pub const RATE_PRECISION: f64 = 1.1;
-
-/// An [`Answer`], with all that this released type has no field for.
-#[derive(Clone, Debug)]
-pub(crate) struct Explained {
-    pub answer: Answer,
-    /// The parts of [`Answer::sentence`]: the result, and whether the targets were met.
-    pub headline: Vec<String>,
-    /// The result in each case, load or scenario, if one sentence cannot give it.
-    pub table: Sheet,
-    /// The parts of [`Answer::sure`], the most important first.
-    pub warnings: Vec<String>,
-    /// Empty without `for_each`.
-    pub cases: Vec<Case>,
-    pub standings: Standings,
-}
-
-/// Answers the question of a run from its record alone.
-pub fn answer(run: &RunRecord) -> Answer {
-    explain(run).answer
-}
-
 /// What the failures in the answer are about, whatever their sizes: the name of each choice and
 /// metric, and whether the limit was missed or only not confirmed.
-pub fn failed_conditions(run: &RunRecord) -> BTreeSet<(String, String, bool)> {
+pub fn failed_conditions(run: &Run) -> BTreeSet<(String, String, bool)> {
     let decision = decide::decide(&run.info, &run.trials, Rules::of(&run.design));
     let mut all = BTreeSet::new();
     for row in &decision.rows {
@@ -111,8 +88,9 @@ pub fn failed_conditions(run: &RunRecord) -> BTreeSet<(String, String, bool)> {
     all
 }
 
-pub(crate) fn explain(run: &RunRecord) -> Explained {
-    let RunRecord { info, trials, design } = run;
+/// Answers the question of a run from its record alone.
+pub(crate) fn answer(run: &Run) -> Answer {
+    let Run { info, trials, design } = run;
     let mut decision = decide::decide(info, trials, Rules::of(design));
     let tradeoff = Tradeoff::asked(run);
     let mut warnings = Vec::from_iter(broken::warnings(info));
@@ -155,11 +133,11 @@ pub(crate) fn explain(run: &RunRecord) -> Explained {
     let mut headline = vec![answer.sentence.clone()];
     headline.extend(headline::targets(answer.outcome, info, trials));
     answer.sentence = headline.join(" ");
-    Explained { answer, headline, table, warnings, cases, standings }
+    Answer { headline, table, warnings, cases, standings, ..answer }
 }
 
 /// None unless the sentence names a winner whose lead varies.
-fn leads(decision: &Decision, RunRecord { info, trials, .. }: &RunRecord) -> Option<Sheet> {
+fn leads(decision: &Decision, Run { info, trials, .. }: &Run) -> Option<Sheet> {
     let is_ranking = matches!(decision.outcome, Outcome::Best | Outcome::Undecided)
         && !info.interrupted
         && !info.has_broken_strategy();

@@ -15,7 +15,7 @@ use crate::metric::{
     proves_a_loss,
 };
 use crate::number;
-use crate::record::{ALL, Impact, LATE_MS, Mode, STALL_US, TrialRecord, Value, kinds_of, usage};
+use crate::record::{ALL, Impact, LATE_MS, Mode, STALL_US, Trial, Value, kinds_of, usage};
 use std::collections::BTreeSet;
 
 /// No upper bound. It is finite, so that it counts in a median.
@@ -45,7 +45,7 @@ impl Bounds {
     }
 
     /// After sends that were later than `late_ms`, a latency may be lower by the load's own delay.
-    pub(super) fn allow_for_lag(&mut self, metric: &Metric, trial: &TrialRecord, late_ms: f64) {
+    pub(super) fn allow_for_lag(&mut self, metric: &Metric, trial: &Trial, late_ms: f64) {
         let punctual = || match metric.timing() {
             Some(timing) => Timing { is_service: true, ..timing }.ms(trial),
             // These have no service time, so the longest lag is all that bounds them.
@@ -80,7 +80,7 @@ pub(crate) struct Sample {
 
 impl Sample {
     /// `censored` is the part of the failed requests, 0 to 1, that may have been the slowest.
-    pub fn of(metric: &Metric, trials: &[&TrialRecord], censored: f64) -> Sample {
+    pub fn of(metric: &Metric, trials: &[&Trial], censored: f64) -> Sample {
         let mut sample = Sample { untested: too_small(metric, trials), ..Sample::default() };
         for trial in trials.iter().filter(|it| metric.applies_to(it)) {
             match observe(metric, trial, censored) {
@@ -92,7 +92,7 @@ impl Sample {
         sample
     }
 
-    pub fn push(&mut self, trial: &TrialRecord, bounds: Bounds) {
+    pub fn push(&mut self, trial: &Trial, bounds: Bounds) {
         self.bounds.push(bounds);
         self.seeds.push(trial.seed);
     }
@@ -131,7 +131,7 @@ impl Sample {
     }
 }
 
-fn observe(metric: &Metric, trial: &TrialRecord, censored: f64) -> Option<Bounds> {
+fn observe(metric: &Metric, trial: &Trial, censored: f64) -> Option<Bounds> {
     let mut bounds = match metric.read_as_counted(trial) {
         Value::Number(value) => Bounds::exact(value),
         Value::Bounds { low, high } => {
@@ -177,7 +177,7 @@ fn observe(metric: &Metric, trial: &TrialRecord, censored: f64) -> Option<Bounds
 }
 
 /// A latency, had this share of the operations been slower than all that were acknowledged.
-fn with_failures(timing: Timing<'_>, trial: &TrialRecord, failed: f64) -> f64 {
+fn with_failures(timing: Timing<'_>, trial: &Trial, failed: f64) -> f64 {
     let Statistic::Percentile(percentile) = timing.statistic else { return UNBOUNDED };
     let rank = Some(percentile / (1.0 - failed)).filter(|it| *it <= 100.0);
     rank.and_then(|it| Timing { statistic: Statistic::Percentile(it), ..timing }.ms(trial))
@@ -185,7 +185,7 @@ fn with_failures(timing: Timing<'_>, trial: &TrialRecord, failed: f64) -> f64 {
 }
 
 /// A lower bound on a metric that the trial has not measured.
-fn at_least(metric: &Metric, trial: &TrialRecord) -> Option<f64> {
+fn at_least(metric: &Metric, trial: &Trial) -> Option<f64> {
     match metric.quantity()? {
         BROKEN_LINEARIZABILITY => has_lost_writes(trial).then_some(1.0),
         LOST_WRITES => trial.judged.hidden.map(|_| 0.0),
@@ -194,7 +194,7 @@ fn at_least(metric: &Metric, trial: &TrialRecord) -> Option<f64> {
 }
 
 /// The worst that a closed loop might have measured, had it kept sending while it stalled.
-fn if_open_loop(metric: &Metric, trial: &TrialRecord, value: f64) -> Option<f64> {
+fn if_open_loop(metric: &Metric, trial: &Trial, value: f64) -> Option<f64> {
     let Mode::Closed { outstanding } = trial.cell.mode else { return None };
     let (stalled, has_faults) = (Metric::stalls().of(trial)?, !trial.faults.is_empty());
     let is_latency = metric.whole().timing().is_some() || metric.name() == FAULT_P99;
@@ -229,8 +229,8 @@ fn too_few(what: &'static str, found: f64, needed: f64) -> Option<Reason> {
 }
 
 /// Whether the median trial of a cell is below the metric's minimum sample.
-fn too_small(metric: &Metric, trials: &[&TrialRecord]) -> Option<Reason> {
-    let median = |of: &dyn Fn(&TrialRecord) -> Option<f64>| {
+fn too_small(metric: &Metric, trials: &[&Trial]) -> Option<Reason> {
+    let median = |of: &dyn Fn(&Trial) -> Option<f64>| {
         number::median(&Vec::from_iter(trials.iter().filter_map(|it| of(it))))
     };
     let served = |kind: &str| {
@@ -269,7 +269,7 @@ fn too_small(metric: &Metric, trials: &[&TrialRecord]) -> Option<Reason> {
     }
 }
 
-fn flushes(trial: &TrialRecord) -> Option<f64> {
+fn flushes(trial: &Trial) -> Option<f64> {
     let nodes = trial.processes.iter().filter(|it| it.name != usage::LOAD).count().max(1);
     // Older results omit a counter at zero. Other stores have no counters at all.
     let all = trial.counters.get("quorate_engine_flushes_total").unwrap_or(&0.0);
@@ -277,7 +277,7 @@ fn flushes(trial: &TrialRecord) -> Option<f64> {
 }
 
 /// Whether the clients of a closed loop stalled through a fault and sent almost nothing.
-fn sat_out_a_fault(trial: &TrialRecord) -> bool {
+fn sat_out_a_fault(trial: &Trial) -> bool {
     let Mode::Closed { outstanding } = trial.cell.mode else { return false };
     let stalled_s = Metric::stalls().of(trial).unwrap_or_default() * trial.measured_s;
     let faults = trial.faults.iter();
@@ -288,9 +288,9 @@ fn sat_out_a_fault(trial: &TrialRecord) -> bool {
 
 /// Whether a choice saw no violation only because it had too few opportunities. Its loads are
 /// pooled, but each list of faults must be exercised by itself.
-pub(crate) fn unexercised(metric: &Metric, trials: &[&TrialRecord]) -> Option<Reason> {
+pub(crate) fn unexercised(metric: &Metric, trials: &[&Trial]) -> Option<Reason> {
     by_faults(trials).iter().filter(|it| metric.is_clean(it)).find_map(|trials| {
-        let sum = |of: fn(&TrialRecord) -> Option<u64>| {
+        let sum = |of: fn(&Trial) -> Option<u64>| {
             trials.iter().filter_map(|it| Some(of(it)? as f64)).reduce(|a, b| a + b)
         };
         let only_reads = kinds_of(trials) == ["read"];
@@ -317,19 +317,19 @@ pub(crate) fn unexercised(metric: &Metric, trials: &[&TrialRecord]) -> Option<Re
 }
 
 /// The trials of each list of faults.
-pub(super) fn by_faults<'a>(trials: &[&'a TrialRecord]) -> Vec<Vec<&'a TrialRecord>> {
-    let faults = |it: &&'a TrialRecord| it.cell.labels.get("faults");
+pub(super) fn by_faults<'a>(trials: &[&'a Trial]) -> Vec<Vec<&'a Trial>> {
+    let faults = |it: &&'a Trial| it.cell.labels.get("faults");
     let with = |name| trials.iter().copied().filter(|it| faults(it) == name).collect();
     distinct(trials.iter().map(faults)).into_iter().map(with).collect()
 }
 
 /// Whether the configuration rules violations out by design.
-pub(super) fn is_guaranteed(metric: &Metric, trial: &TrialRecord) -> bool {
+pub(super) fn is_guaranteed(metric: &Metric, trial: &Trial) -> bool {
     is_ruled_out(metric, trial, trial.by_clocks)
 }
 
 /// The same, if a wrong clock may or may not decide the order of two writes.
-pub(super) fn is_ruled_out(metric: &Metric, trial: &TrialRecord, clocks_matter: bool) -> bool {
+pub(super) fn is_ruled_out(metric: &Metric, trial: &Trial, clocks_matter: bool) -> bool {
     let (n, r, w) = (trial.cell.n, trial.cell.r, trial.cell.w);
     let is_fresh = trial.overlaps() && !trial.sloppy && !(clocks_matter && 2 * w <= n);
     match metric.quantity() {

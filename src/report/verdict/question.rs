@@ -5,7 +5,7 @@ use super::conditions::check;
 use super::goal::{Condition, Goal, Limit};
 use crate::collect::distinct;
 use crate::metric::Metric;
-use crate::record::{OpenInfo, TrialRecord};
+use crate::record::{RunInfo, Trial};
 
 /// The `answer`, `expect` and `targets` of a run, with their metrics looked up.
 pub(crate) trait Question {
@@ -27,20 +27,20 @@ pub(crate) trait Question {
     /// Whether the experiment asks for the highest rate.
     fn seeks_capacity(&self) -> bool;
     /// Whether a trial kept its schedule and met every condition of the answer.
-    fn is_met_in(&self, trial: &TrialRecord) -> bool;
+    fn is_met_in(&self, trial: &Trial) -> bool;
     /// Whether a choice sustained a rate: its trials there miss no condition, and most of them met
     /// all conditions and their schedule at once. The search, the answer and `compare` all use it.
-    fn sustains(&self, trials: &[&TrialRecord]) -> bool;
+    fn sustains(&self, trials: &[&Trial]) -> bool;
 }
 
 /// The limits of a condition. Those of the targets are about their window.
-fn limits(info: &OpenInfo, condition: &Condition) -> Vec<Limit> {
+fn limits(info: &RunInfo, condition: &Condition) -> Vec<Limit> {
     let window = info.targets_window.filter(|_| *condition == Condition::Targets);
     let all = condition.limits(&info.targets).into_iter();
     all.map(|it| Limit { metric: it.metric.limited_to(window), ..it }).collect()
 }
 
-impl Question for OpenInfo {
+impl Question for RunInfo {
     fn goal(&self) -> Option<Goal> {
         Goal::of(self.answer.as_ref()?).ok()
     }
@@ -86,13 +86,13 @@ impl Question for OpenInfo {
         self.goal().is_some_and(|it| it.seeks_rate() && it.tradeoff().is_none())
     }
 
-    fn is_met_in(&self, trial: &TrialRecord) -> bool {
+    fn is_met_in(&self, trial: &Trial) -> bool {
         let goal = self.goal_or_default();
         goal.is_some_and(|goal| goal.keeps_up(trial))
             && self.stated_limits().iter().all(|it| it.holds(trial))
     }
 
-    fn sustains(&self, trials: &[&TrialRecord]) -> bool {
+    fn sustains(&self, trials: &[&Trial]) -> bool {
         is_kept(trials, |trial| self.is_met_in(trial))
             && !self.stated_limits().iter().any(|it| check(it, trials).is_missed())
     }

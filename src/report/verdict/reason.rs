@@ -3,7 +3,7 @@
 use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::number::grouped;
-use crate::record::{Hidden, RunRecord};
+use crate::record::{Hidden, Run};
 use std::fmt;
 
 /// Stands for the folder in advice that is saved with a run, which may be moved.
@@ -118,7 +118,7 @@ impl Reason {
     }
 
     /// The advice for one run, in which `metric` is in question.
-    pub fn advice_for(self, metric: Option<&Metric>, run: &RunRecord) -> Advice {
+    pub fn advice_for(self, metric: Option<&Metric>, run: &Run) -> Advice {
         let (text, repeats) = match self {
             Self::FewRepeats | Self::FewMisses => (None, Repeats::Needed),
             Self::Noise | Self::NearLimit | Self::NoiseFloor if run.design.is_extended() => (
@@ -148,7 +148,7 @@ impl Reason {
 }
 
 /// What would bring the bounds of a search closer. None if the run has not searched.
-pub(crate) fn search_advice(run: &RunRecord) -> Option<&'static str> {
+pub(crate) fn search_advice(run: &Run) -> Option<&'static str> {
     let is_open = run.trials.iter().any(|it| Metric::capacity().is_censored(it));
     run.info.searched.then_some(match run.design.search.max_rate {
         Some(_) if is_open => "Raise `search.max_rate`: a search has found no rate that is missed.",
@@ -157,7 +157,7 @@ pub(crate) fn search_advice(run: &RunRecord) -> Option<&'static str> {
 }
 
 /// Why no longer run would measure it, if that is known.
-pub(super) fn never_measured(metric: &Metric, run: &RunRecord) -> Option<&'static str> {
+pub(super) fn never_measured(metric: &Metric, run: &Run) -> Option<&'static str> {
     let mut faults = run.trials.iter().flat_map(|it| &it.faults);
     if !run.trials.is_empty() && run.trials.iter().all(|it| metric.is_unlisted(it)) {
         Some(
@@ -171,7 +171,7 @@ pub(super) fn never_measured(metric: &Metric, run: &RunRecord) -> Option<&'stati
     }
 }
 
-fn repeats_of(run: &RunRecord) -> u32 {
+fn repeats_of(run: &Run) -> u32 {
     run.trials.iter().map(|it| it.cell.repeat).max().unwrap_or(1)
 }
 
@@ -203,7 +203,7 @@ impl Advice {
 
     /// None if there is nothing to advise. A new run for each doubt would find a difference by
     /// chance in the end, so it names the way that allows for every look.
-    pub fn text(&self, run: &RunRecord) -> Option<String> {
+    pub fn text(&self, run: &Run) -> Option<String> {
         let repeats = repeats_of(run);
         let count = repeats.max(5_u32.saturating_sub(repeats));
         let more = match run.info.searched {

@@ -1,5 +1,6 @@
 //! Puts a decision into words, and fills the fields of an [`Answer`].
 
+use super::cases::Standings;
 use super::conditions::{Check, Status};
 use super::decide::{Decision, Finding, Row};
 use super::effects::effects;
@@ -14,7 +15,7 @@ use crate::collect::distinct;
 use crate::metric::recorded::PROMISES;
 use crate::metric::{self, Metric};
 use crate::number::{self, percent};
-use crate::record::{OpenInfo, RunRecord, TrialRecord};
+use crate::record::{Run, RunInfo, Trial};
 use crate::text::Sheet;
 use crate::tidy::choices::Grid;
 use crate::words::{first_few, list, quoted};
@@ -24,12 +25,8 @@ use std::fmt;
 const MOST_FAILURES: usize = 8;
 
 /// The answer, and the advice that its `next` puts into words.
-pub(super) fn answer(
-    decision: &Decision,
-    warnings: &[String],
-    run: &RunRecord,
-) -> (Answer, Advice) {
-    let RunRecord { info, trials, .. } = run;
+pub(super) fn answer(decision: &Decision, warnings: &[String], run: &Run) -> (Answer, Advice) {
+    let Run { info, trials, .. } = run;
     let (outcome, goal) = (decision.outcome, decision.goal.as_ref());
     let table = Grid::of(trials, goal.is_some_and(Goal::seeks_rate));
     let (flaws, is_test) = (flaws(trials), info.expect.is_some() && info.answer.is_none());
@@ -73,6 +70,11 @@ pub(super) fn answer(
             .filter(|_| !is_test)
             .map(|it| effects(&table, &it.metric))
             .unwrap_or_default(),
+        table: Sheet::default(),
+        cases: Vec::new(),
+        headline: Vec::new(),
+        warnings: Vec::new(),
+        standings: Standings::new(),
     };
     (answer, advice)
 }
@@ -109,7 +111,7 @@ pub(super) fn failures(decision: &Decision) -> Sheet {
 }
 
 /// Explains why a test has passed although its table marks a row as failing.
-fn unlimited(RunRecord { info, trials, .. }: &RunRecord) -> &'static str {
+fn unlimited(Run { info, trials, .. }: &Run) -> &'static str {
     let is_limited = info.expected_limits().iter().any(|it| it.metric.is_of_failures());
     match !is_limited && trials.iter().any(|it| it.is_failing()) {
         true => " Many requests failed, but `expect` sets no limit on `failed`.",
@@ -117,8 +119,8 @@ fn unlimited(RunRecord { info, trials, .. }: &RunRecord) -> &'static str {
     }
 }
 
-fn advice(decision: &Decision, reason: Option<Reason>, run: &RunRecord) -> Advice {
-    let RunRecord { info, trials, .. } = run;
+fn advice(decision: &Decision, reason: Option<Reason>, run: &Run) -> Advice {
+    let Run { info, trials, .. } = run;
     if decision.finding == Finding::NoMetric && info.answer.is_some() && reason.is_none() {
         if let Some(why) = info.goal().and_then(|it| never_measured(&it.metric, run)) {
             return Advice::of(why.into());
@@ -137,9 +139,9 @@ fn advice(decision: &Decision, reason: Option<Reason>, run: &RunRecord) -> Advic
 
 fn finding(
     decision: &Decision,
-    info: &OpenInfo,
+    info: &RunInfo,
     table: &Grid<'_>,
-    trials: &[TrialRecord],
+    trials: &[Trial],
 ) -> (String, Option<Reason>) {
     let (Some(goal), Some(leader)) = (&decision.goal, decision.rows.first()) else {
         let why = match decision.finding {
@@ -328,21 +330,8 @@ impl Answer {
             .collect()
     }
 
-    /// The first few of [`Answer::ruled_out`], and how many more there are.
-    pub fn ruled_out_sentence(&self) -> Option<String> {
-        Some(first_few(&self.ruled_out())).filter(|it| !it.is_empty())
-    }
-
-    /// The choices of an undecided run that missed a limit, but not conclusively.
-    pub fn open_sentence(&self) -> Option<String> {
-        let open = self.choices.iter().filter(|it| !it.failures.is_empty() && !self.is_out(it));
-        let names = list(open.map(|it| &it.name));
-        (self.outcome == Outcome::Undecided && !names.is_empty())
-            .then(|| format!("{names} missed a limit, perhaps by chance."))
-    }
-
     /// `Of the variance, engine explains 62 % and conflict explains 11 %.`
-    pub fn effects_sentence(&self) -> Option<String> {
+    pub(crate) fn effects_sentence(&self) -> Option<String> {
         let parts = self.effects.iter().take(4);
         let parts = list(parts.map(|it| format!("{} explains {}", it.decision, percent(it.share))));
         (!parts.is_empty()).then(|| format!("Of the variance, {parts}."))

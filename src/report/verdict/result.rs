@@ -1,6 +1,8 @@
 //! The answer as `answer.json` stores it.
 
+use super::cases::{Case, Standings};
 use super::effects::Effect;
+use crate::text::Sheet;
 use serde::{Deserialize, Serialize};
 
 /// What a run says to its question.
@@ -32,6 +34,20 @@ pub struct Answer {
     /// Which decision makes how much of the figure, where several vary.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub effects: Vec<Effect>,
+    /// The result in each case, load or scenario, if one sentence cannot give it.
+    #[serde(skip_deserializing, skip_serializing_if = "Sheet::is_empty")]
+    pub(crate) table: Sheet,
+    /// Empty without `for_each`.
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) cases: Vec<Case>,
+    /// The parts of `sentence`: the result, and whether the targets were met.
+    #[serde(skip)]
+    pub(crate) headline: Vec<String>,
+    /// The parts of `sure`, the most important first.
+    #[serde(skip)]
+    pub(crate) warnings: Vec<String>,
+    #[serde(skip)]
+    pub(crate) standings: Standings,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

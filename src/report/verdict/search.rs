@@ -7,7 +7,7 @@
 
 use super::Question;
 use super::capacity::is_sure;
-use crate::record::{OpenInfo, RunInfo, Search, Trial, TrialRecord};
+use crate::record::{RunInfo, Search, Trial};
 
 /// The first rate, in operations per second.
 pub const FIRST: f64 = 1_000.0;
@@ -19,19 +19,6 @@ const WIDENINGS: usize = 4;
 /// One trial: the rate that was offered, and whether all conditions were met.
 type Tried = (f64, bool);
 
-/// The rate and the repeat of the next trial of a choice, from those so far and the rates that
-/// their loads were given. None: the search ends.
-pub fn after(
-    info: &RunInfo,
-    trials: &[(f64, &Trial)],
-    repeats: usize,
-    retries: usize,
-) -> Option<(f64, u32)> {
-    let records = Vec::from_iter(trials.iter().map(|(rate, it)| (*rate, TrialRecord::from(*it))));
-    let trials = Vec::from_iter(records.iter().map(|(rate, it)| (*rate, it)));
-    RateSearch(Search::default()).after(&info.clone().into(), &trials, repeats, retries)
-}
-
 /// A search within these limits.
 #[derive(Clone, Copy)]
 pub struct RateSearch(pub Search);
@@ -41,11 +28,12 @@ impl RateSearch {
         self.within(FIRST)
     }
 
-    /// [`after`] within these limits, and with all that the trials have recorded.
+    /// The rate and the repeat of the next trial of a choice, from those so far and the rates that
+    /// their loads were given. None: the search ends.
     pub fn after(
         &self,
-        info: &OpenInfo,
-        trials: &[(f64, &TrialRecord)],
+        info: &RunInfo,
+        trials: &[(f64, &Trial)],
         repeats: usize,
         retries: usize,
     ) -> Option<(f64, u32)> {

@@ -1,6 +1,6 @@
 //! Which settings the simulation backend models, and where its model ends.
 
-use crate::record::{OpenInfo, TrialRecord};
+use crate::record::{RunInfo, Trial};
 
 /// How the paths of settings begin that only real processes take. Of an engine, the simulation
 /// takes when it syncs.
@@ -24,10 +24,7 @@ pub fn simulates(path: &str) -> bool {
 }
 
 /// Warnings for the trials that have left what the model can answer.
-pub(super) fn limits(
-    info: &OpenInfo,
-    trials: &[TrialRecord],
-) -> impl Iterator<Item = &'static str> {
+pub(super) fn limits(info: &RunInfo, trials: &[Trial]) -> impl Iterator<Item = &'static str> {
     // A search overloads its nodes on purpose, and reports only on the rates below.
     let has = |name: &str| !info.searched && trials.iter().any(|it| it.has_counted(name));
     let all = [

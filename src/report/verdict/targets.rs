@@ -2,7 +2,7 @@
 
 use crate::metric::Metric;
 use crate::number;
-use crate::record::{OpenInfo, OperationResult, Target, TrialRecord, Value, is_kind, of_all};
+use crate::record::{OperationResult, RunInfo, Target, Trial, Value, is_kind, of_all};
 use rayon::prelude::*;
 
 /// Whether one kind of operation of one trial met its targets.
@@ -51,11 +51,7 @@ pub fn judge(operation: &OperationResult, targets: &[Target]) -> Verdict {
 }
 
 /// [`judge`] within the window of the targets, if they have one.
-pub(crate) fn judge_in(
-    trial: &TrialRecord,
-    operation: &OperationResult,
-    info: &OpenInfo,
-) -> Verdict {
+pub(crate) fn judge_in(trial: &Trial, operation: &OperationResult, info: &RunInfo) -> Verdict {
     let targets = targets_of(&info.targets, &operation.kind);
     let Some(window) = info.targets_window.filter(|_| !targets.is_empty()) else {
         return judge(operation, &info.targets);
@@ -75,7 +71,7 @@ pub(crate) fn judge_in(
 }
 
 /// How many rows of the summary missed a target or had no data for one.
-pub(crate) fn count_missed(trials: &[TrialRecord], info: &OpenInfo) -> usize {
+pub(crate) fn count_missed(trials: &[Trial], info: &RunInfo) -> usize {
     trials
         .par_iter()
         .flat_map_iter(|trial| trial.operations.iter().map(move |it| judge_in(trial, it, info)))

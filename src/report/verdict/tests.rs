@@ -2,16 +2,14 @@
 #![allow(clippy::unwrap_used)]
 
 use super::decide::{Decision, Finding, Rules};
-use super::{Outcome, Reason, answer, explain};
+use super::{Outcome, Reason, answer};
 use crate::compare::Guard;
-use crate::compare::trust::difference_of;
+use crate::compare::trust::difference;
 use crate::metric::recorded::{
     BROKEN_LINEARIZABILITY, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, STALE_READS_SHARE,
     UNENDED_MOVES, WRITE_AMPLIFICATION,
 };
-use crate::record::{
-    MachineUse, Mode, Quantity, RunInfo, RunRecord, TWIN_LABEL, TrialRecord, usage,
-};
+use crate::record::{MachineUse, Mode, Quantity, Run, RunInfo, TWIN_LABEL, Trial, usage};
 use crate::sample::{self, Matrix};
 use Finding::{NoneMeets, Unbeaten, Unproven, Unranked, Winner};
 use Reason::*;
@@ -19,7 +17,7 @@ use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// Five repeats of two choices. The first is faster and uses half the CPU.
-fn trials(rates: &[f64]) -> Vec<TrialRecord> {
+fn trials(rates: &[f64]) -> Vec<Trial> {
     let matrix =
         Matrix { levels: &[(1, 1), (2, 2)], workloads: &["ycsb_a"], rates, repeats: 5, seconds: 1 };
     let mut trials = sample::trials(&matrix);
@@ -34,37 +32,37 @@ fn info(answer: &str) -> RunInfo {
     RunInfo { answer: serde_yaml::from_str(answer).unwrap(), ..sample::info() }
 }
 
-fn decide(info: &RunInfo, trials: &[TrialRecord]) -> Decision {
+fn decide(info: &RunInfo, trials: &[Trial]) -> Decision {
     super::decide::decide(&info.clone().into(), trials, Rules::of(&Default::default()))
 }
 
 /// Sets the CPU per operation to this many times 100 µs, plus 1 % per repeat.
-fn cpu(it: &mut TrialRecord, times: f64) {
+fn cpu(it: &mut Trial, times: f64) {
     let us = times * f64::from(100 + it.cell.repeat);
     it.processes[0].cpu_user_s = us * usage::acknowledged(it) as f64 / 1e6;
     it.processes[0].cpu_system_s = 0.0;
 }
 
 /// Disturbs a trial by steal time, while other programs take this share of the CPU.
-fn busy(it: &mut TrialRecord, others: f64) -> &mut TrialRecord {
+fn busy(it: &mut Trial, others: f64) -> &mut Trial {
     it.machine = Some(MachineUse { others, stolen: 0.05, ..MachineUse::default() });
     it.disturbed = it.disturbances();
     it
 }
 
-fn set(it: &mut TrialRecord, quantity: Quantity, value: impl Into<f64>) {
+fn set(it: &mut Trial, quantity: Quantity, value: impl Into<f64>) {
     it.measures.push(quantity.of(value.into(), 1_000));
 }
 
-fn fail(it: &mut TrialRecord, kind: usize, count: u64) {
+fn fail(it: &mut Trial, kind: usize, count: u64) {
     it.operations[kind].outcomes.failed = count;
 }
 
-fn memory(it: &mut TrialRecord, mib: f64) {
+fn memory(it: &mut Trial, mib: f64) {
     it.processes[0].resident_peak_mib = mib;
 }
 
-fn is_high(it: &TrialRecord) -> bool {
+fn is_high(it: &Trial) -> bool {
     it.cell.mode == Mode::Open { rate: 800.0 }
 }
 
@@ -74,7 +72,7 @@ const RATE: &str = "{highest: rate, where: []}";
 const P99: &str = "{lowest: read.p99, where: []}";
 
 /// A name, the `answer`, the leader's R, the finding, and an edit of each trial by R and repeat.
-type Case = (&'static str, &'static str, u32, Finding, fn(&mut TrialRecord, u32, u32));
+type Case = (&'static str, &'static str, u32, Finding, fn(&mut Trial, u32, u32));
 
 #[rustfmt::skip]
 const CASES: &[Case] = &[
@@ -214,18 +212,18 @@ fn a_winner_must_exceed_the_noise_floor() {
 #[test]
 fn an_incomplete_or_corrupt_run_has_no_winner_and_passes_nothing() {
     use Outcome::*;
-    let clean = RunRecord::new(info(CPU), trials(&[400.0]));
-    let after = |edit: fn(&mut RunRecord)| {
+    let clean = Run::new(info(CPU), trials(&[400.0]));
+    let after = |edit: fn(&mut Run)| {
         let mut run = clean.clone();
         edit(&mut run);
         let test = RunInfo {
             answer: None,
             expect: serde_yaml::from_str("failed = 0").unwrap(),
-            ..run.info.base.clone()
+            ..run.info.clone()
         };
         let guard = Guard::parse("cpu_us_per_op > 2x").unwrap();
-        let passes = guard.fails(&difference_of(&clean, &run, &[]).unwrap()) == Ok(false);
-        (answer(&run).outcome, answer(&RunRecord::new(test, run.trials.clone())).outcome, passes)
+        let passes = guard.fails(&difference(&clean, &run, &[]).unwrap()) == Ok(false);
+        (answer(&run).outcome, answer(&Run::new(test, run.trials.clone())).outcome, passes)
     };
     assert_eq!(after(|_| {}), (Best, Passed, true));
     assert_eq!(after(|it| it.info.interrupted = true), (Undecided, Undecided, false));
@@ -239,18 +237,19 @@ fn an_incomplete_or_corrupt_run_has_no_winner_and_passes_nothing() {
 fn the_sentence_gives_the_value_the_difference_and_its_interval() {
     // The logarithms deviate by 0.01535, so with t(8) = 2.306 the ratio is 0.489 to 0.511.
     assert_eq!(
-        explain(&RunRecord::new(info(CPU), trials(&[400.0]))).headline[0],
+        answer(&Run::new(info(CPU), trials(&[400.0]))).headline[0],
         "R=1 W=1 has the lowest CPU per operation: 103 µs, 50 % below R=2 W=2 (95 % CI 49 to 51 %)."
     );
 }
 
 #[test]
 fn warnings_appear_with_their_cause_and_leave_the_outcome() {
-    let warns = |word: &str, edit: fn(&mut RunInfo, &mut TrialRecord)| {
-        let mut run = RunRecord::new(info(CPU), trials(&[400.0]));
-        assert_eq!(explain(&run).warnings, [""; 0]);
+    let warns = |word: &str, edit: fn(&mut RunInfo, &mut Trial)| {
+        let mut run = Run::new(info(CPU), trials(&[400.0]));
+        assert_eq!(answer(&run).warnings, [""; 0]);
         run.trials.iter_mut().for_each(|it| edit(&mut run.info, it));
-        let super::Explained { answer, warnings, .. } = explain(&run);
+        let answer = answer(&run);
+        let warnings = &answer.warnings;
         assert!(answer.outcome == Outcome::Best && warnings[0].contains(word), "{answer:?}");
     };
     warns("tmpfs", |info, _| info.provenance.file_system = "tmpfs on shm".into());
@@ -258,7 +257,7 @@ fn warnings_appear_with_their_cause_and_leave_the_outcome() {
     warns("offered rate", |_, it| it.saturated = true);
     warns("disturbed", |_, it| _ = busy(it, 0.5));
     warns("`compaction`", |_, it| {
-        _ = it.trial.cell.labels.insert("compaction".into(), it.trial.cell.r.to_string())
+        _ = it.cell.labels.insert("compaction".into(), it.cell.r.to_string())
     });
 }
 
@@ -271,7 +270,7 @@ fn twenty_cells_with_missed_targets_and_many_warnings_fit_one_screen() {
     (info.targets[1].below_ms, info.shaped, info.draws_rings) = (0.1, true, Some(false));
     info.provenance.file_system = "tmpfs on shm".into();
     info.provenance.durability = "always or never".into();
-    let summary = sample::summary(RunRecord::new(info, trials));
+    let summary = sample::summary(Run::new(info, trials));
     assert_eq!(summary.answer.outcome, Outcome::Best);
     let (table, text) = (summary.overview(), summary.brief(80));
     let headings = "read p50 (ms),read p99 (ms),write p50 (ms),write p99 (ms),stale reads";
@@ -291,10 +290,7 @@ fn failures_are_told_apart_by_their_metric_and_not_by_their_size() {
             set(it, LOST_WRITES, lost);
             memory(it, mib);
         }
-        super::failed_conditions(&RunRecord::new(
-            info("{where: [durability, memory_mib < 50]}"),
-            trials,
-        ))
+        super::failed_conditions(&Run::new(info("{where: [durability, memory_mib < 50]}"), trials))
     };
     assert_eq!(failed(0, 10.0).len(), 0);
     assert_eq!(failed(1, 10.0), failed(20, 10.0));

@@ -13,9 +13,7 @@ use crate::metric::recorded::{
     UNDETECTED_DEATHS, UNSTEADY,
 };
 use crate::number;
-use crate::record::{
-    Design, FaultEffect, LATE_MS, OpenInfo, SIMULATION, TrialRecord, deciding, usage,
-};
+use crate::record::{Design, FaultEffect, LATE_MS, RunInfo, SIMULATION, Trial, deciding, usage};
 use crate::tidy::cells::groups;
 use crate::tidy::choices::Grid;
 use crate::words::list;
@@ -55,7 +53,7 @@ const MECHANISMS: [(&str, &[&str], &str); 6] = [
 ];
 
 /// The metrics that a run ranks or limits.
-fn asked(decision: &Decision, info: &OpenInfo) -> Vec<Metric> {
+fn asked(decision: &Decision, info: &RunInfo) -> Vec<Metric> {
     let limits = info.stated_limits().into_iter().chain(info.expected_limits());
     let ranked = decision
         .goal
@@ -67,8 +65,8 @@ fn asked(decision: &Decision, info: &OpenInfo) -> Vec<Metric> {
 /// About the choices that a decision recommends or passes: each name, and a predicate.
 pub(super) fn of_choices(
     decision: &Decision,
-    info: &OpenInfo,
-    trials: &[TrialRecord],
+    info: &RunInfo,
+    trials: &[Trial],
 ) -> Vec<(String, String)> {
     let seeks_rate = decision.goal.as_ref().is_some_and(Goal::seeks_rate);
     let (asked, table, mut all) = (asked(decision, info), Grid::of(trials, seeks_rate), Vec::new());
@@ -91,8 +89,8 @@ pub(super) fn of_choices(
 /// The most important first, with what [`of_choices`] has found.
 pub(super) fn of(
     decision: &Decision,
-    info: &OpenInfo,
-    trials: &[TrialRecord],
+    info: &RunInfo,
+    trials: &[Trial],
     of_choices: &[(String, String)],
 ) -> Vec<String> {
     let asked = asked(decision, info);
@@ -144,7 +142,7 @@ pub(crate) fn looks(design: &Design, share: f64) -> Option<String> {
     })
 }
 
-fn volatile_disk(info: &OpenInfo) -> Option<String> {
+fn volatile_disk(info: &RunInfo) -> Option<String> {
     let kind = info.provenance.volatile_file_system();
     kind.map(|kind| {
         format!(
@@ -155,7 +153,7 @@ fn volatile_disk(info: &OpenInfo) -> Option<String> {
 }
 
 /// The reason is the remark on the measures that lack their prediction.
-fn unpredicted(trials: &[TrialRecord]) -> Option<String> {
+fn unpredicted(trials: &[Trial]) -> Option<String> {
     let all = trials.iter().flat_map(|it| &it.measures);
     let bare =
         Vec::from_iter(all.filter(|it| it.name == READ_P99_MS.name && it.expected.is_none()));
@@ -163,7 +161,7 @@ fn unpredicted(trials: &[TrialRecord]) -> Option<String> {
     Some(format!("In {} of {} trials there is {remark}.", bare.len(), trials.len()))
 }
 
-fn unsteady(trials: &[TrialRecord]) -> Option<String> {
+fn unsteady(trials: &[Trial]) -> Option<String> {
     let all = trials.iter().flat_map(|it| &it.measures);
     let count = all.filter(|it| it.name == UNSTEADY.name && it.value > 0.0).count();
     (count > 0).then(|| {
@@ -175,7 +173,7 @@ fn unsteady(trials: &[TrialRecord]) -> Option<String> {
     })
 }
 
-fn idle_settings(trials: &[TrialRecord]) -> impl Iterator<Item = String> {
+fn idle_settings(trials: &[Trial]) -> impl Iterator<Item = String> {
     MECHANISMS.into_iter().filter_map(move |(setting, counters, advice)| {
         let labels = trials.iter().flat_map(|it| &it.cell.labels);
         let values = distinct(labels.filter(|it| it.0.contains(setting) || it.1.contains(setting)));
@@ -186,7 +184,7 @@ fn idle_settings(trials: &[TrialRecord]) -> impl Iterator<Item = String> {
     })
 }
 
-fn disturbed(decision: &Decision, trials: &[TrialRecord]) -> Option<String> {
+fn disturbed(decision: &Decision, trials: &[Trial]) -> Option<String> {
     let count = trials.iter().filter(|it| it.is_disturbed()).count();
     let cells = groups(trials);
     let effect = match cells.iter().filter(|it| it.is_disturbed()).count() {
@@ -200,7 +198,7 @@ fn disturbed(decision: &Decision, trials: &[TrialRecord]) -> Option<String> {
 }
 
 /// Where the machine was busy, that explains them.
-fn late_sends(trials: &[TrialRecord]) -> Option<String> {
+fn late_sends(trials: &[Trial]) -> Option<String> {
     let count = trials.iter().filter(|it| !it.is_disturbed() && it.sent_late()).count();
     (count > 0).then(|| {
         format!(
@@ -214,7 +212,7 @@ fn late_sends(trials: &[TrialRecord]) -> Option<String> {
 const GUARANTEES: &str = "see docs/concepts/consistency.md";
 
 /// Names the kind of operation that fails most. Any other metric is itself.
-fn named(metric: &Metric, trials: &[&TrialRecord]) -> Metric {
+fn named(metric: &Metric, trials: &[&Trial]) -> Metric {
     if *metric != Metric::failed_of_worst_kind() {
         return metric.clone();
     }
@@ -226,10 +224,10 @@ fn named(metric: &Metric, trials: &[&TrialRecord]) -> Metric {
 }
 
 /// The most that a trial had of each harm that the run does not ask about.
-fn worst_harms(trials: &[&TrialRecord], asked: &[Metric]) -> String {
+fn worst_harms(trials: &[&Trial], asked: &[Metric]) -> String {
     list(harms().iter().filter(|it| !asked.contains(&it.0)).filter_map(|(metric, most)| {
         // Without a fault or a failure, a closed loop's long waits are its own queue.
-        let is_harm = |it: &&&TrialRecord| {
+        let is_harm = |it: &&&Trial| {
             let is_queue = *metric == Metric::stalls()
                 && it.faults.is_empty()
                 && Metric::failed().of(it) <= Some(0.0);
@@ -247,7 +245,7 @@ fn worst_harms(trials: &[&TrialRecord], asked: &[Metric]) -> String {
 }
 
 /// What the trials did not show, although it can happen. Empty: there is no such thing.
-fn lucky(trials: &[&TrialRecord], asked: &[Metric]) -> String {
+fn lucky(trials: &[&Trial], asked: &[Metric]) -> String {
     let lucky = Vec::from_iter(asked.iter().filter(|it| {
         let is_by_design = it.is_of_promises()
             && !matches!(it.quantity(), Some(LOST_WRITES | DIVERGED_KEYS))
@@ -268,7 +266,7 @@ fn lucky(trials: &[&TrialRecord], asked: &[Metric]) -> String {
 }
 
 /// Predicates about a choice that the result recommends or passes.
-fn of_choice(cells: &[Vec<&TrialRecord>], asked: &[Metric]) -> Vec<String> {
+fn of_choice(cells: &[Vec<&Trial>], asked: &[Metric]) -> Vec<String> {
     let (trials, counted) =
         (&cells.concat(), Vec::from_iter(cells.iter().flat_map(|it| deciding(it))));
     let harms = worst_harms(trials, asked);
@@ -306,11 +304,7 @@ fn of_choice(cells: &[Vec<&TrialRecord>], asked: &[Metric]) -> Vec<String> {
     facts.into_iter().filter(|it| it.0).map(|it| it.1).collect()
 }
 
-fn of_faults(
-    info: &OpenInfo,
-    trials: &[TrialRecord],
-    asked: &[Metric],
-) -> [(bool, &'static str); 4] {
+fn of_faults(info: &RunInfo, trials: &[Trial], asked: &[Metric]) -> [(bool, &'static str); 4] {
     let faults = || trials.iter().flat_map(|it| &it.faults);
     let impacts = faults().filter_map(|it| it.impact.as_ref());
     let met = impacts.map(|it| it.during.acknowledged + it.during.lost + it.after.lost).max();
@@ -339,16 +333,12 @@ fn of_faults(
     ]
 }
 
-fn of_setup(
-    info: &OpenInfo,
-    trials: &[TrialRecord],
-    asked: &[Metric],
-) -> [(bool, &'static str); 9] {
+fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Metric]) -> [(bool, &'static str); 9] {
     let closed = || trials.iter().filter(|it| it.cell.mode.is_closed());
-    let is_bottleneck = |it: &&TrialRecord| {
+    let is_bottleneck = |it: &&Trial| {
         usage::load_cpu_s(it) > (0.4 * it.measured_s).max(usage::server_cpu_s(it) / 2.0)
     };
-    let is_cold = |trial: &TrialRecord| {
+    let is_cold = |trial: &Trial| {
         let [reads, misses, bytes] = ["reads_total", "cache_misses_total", "cache_bytes"]
             .map(|name| *trial.counters.get(&format!("quorate_engine_{name}")).unwrap_or(&0.0));
         // While the cache fills, each miss adds at least a small record.

@@ -1,7 +1,7 @@
 //! A trial in the format of YCSB's text exporter: `[READ], Operations, 500`.
 
 use quorate_checks::latencies::quantile;
-use quorate_report::trial::{Latencies, Outcomes, Trial};
+use quorate_report::record::{Latencies, Outcomes, Trial};
 use quorate_workloads::{Properties, WorkloadError};
 
 pub struct Format {

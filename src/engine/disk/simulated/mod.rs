@@ -100,13 +100,13 @@ impl Simulated {
 
     /// The n-th change from now (a write, sync, creation, rename …; at least 1) is the last one and
     /// may be done in part; everything behind it fails until [`crash`](Self::crash).
-    pub(crate) fn crash_after(&self, changes: u64) {
+    pub fn crash_after(&self, changes: u64) {
         let mut state = self.state.lock();
         state.last_change = Some(state.changes + changes.max(1));
     }
 
     /// Whether [`crash_after`](Self::crash_after) has struck.
-    pub(crate) fn has_power(&self) -> bool {
+    pub fn has_power(&self) -> bool {
         self.state.lock().powered
     }
 
@@ -116,7 +116,7 @@ impl Simulated {
     }
 
     /// Another disk of the same state, durable or not, on which no process runs.
-    pub(crate) fn clone_state(&self) -> Simulated {
+    pub fn clone_state(&self) -> Simulated {
         let mut state = self.state.lock().clone();
         state.end_incarnation();
         let incarnation = state.incarnation;
@@ -191,7 +191,7 @@ impl Simulated {
     }
 
     /// Flips one bit somewhere, as the seed decides, and says where; None: no file has a byte.
-    pub(crate) fn flip_bit(&self, seed: u64) -> Option<(PathBuf, u64, u32)> {
+    pub fn flip_bit(&self, seed: u64) -> Option<(PathBuf, u64, u32)> {
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         let mut files = self.files();
         files.retain(|(_, bytes)| *bytes > 0);

@@ -7,10 +7,10 @@ use crate::plan::carts::Carts;
 use crate::settings::spec::MeasureKind;
 use quorate_checks::sets::{SetAction, SetOperation, check};
 use quorate_checks::{Action, Finding, Names, Outcome};
-use quorate_report::measure::{
+use quorate_report::metric::recorded::{
     DIVERGED_KEYS, LOST_UPDATES, LOST_UPDATES_SHARE, RESURRECTED_ITEMS, STALE_READS_SHARE,
 };
-use quorate_report::trial::Violation;
+use quorate_report::record::Violation;
 use rayon::iter::ParallelIterator;
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;

@@ -5,11 +5,12 @@ use super::Judgement;
 use super::hidden::may_forget;
 use crate::plan::Planned;
 use crate::settings::faults::Fault;
-use quorate_report::measure::{
+use quorate_report::metric::recorded::{
     BROKEN_LINEARIZABILITY, BROKEN_MONOTONIC_READS, BROKEN_MONOTONIC_WRITES,
-    BROKEN_READ_YOUR_WRITES, BROKEN_WRITES_FOLLOW_READS, LOST_UPDATES, LOST_WRITES, Quantity,
+    BROKEN_READ_YOUR_WRITES, BROKEN_WRITES_FOLLOW_READS, LOST_UPDATES, LOST_WRITES,
     STALE_READS_SHARE,
 };
+use quorate_report::record::Quantity;
 
 /// The names of the metrics that must be 0 in this trial, and are not.
 pub(super) fn contradicted(planned: &Planned, found: &Judgement) -> Vec<String> {

@@ -14,8 +14,7 @@ use crate::settings::faults::node::Node;
 use quorate_checks::staleness::{Reads, Stale};
 use quorate_checks::{Action, History, LOADER, Operation, Outcome};
 use quorate_config::{EngineConfig, SyncPolicy};
-use quorate_report::internal::FaultEffect;
-use quorate_report::trial::Hidden;
+use quorate_report::record::{FaultEffect, Hidden};
 use rayon::iter::ParallelIterator;
 use std::collections::BTreeSet;
 

@@ -22,11 +22,11 @@ use crate::settings::faults::Fault;
 use crate::settings::spec::{Backend, RouteSpec};
 use quorate_checks::visibility::Seen;
 use quorate_faults::{Delay, MessageKind};
-use quorate_report::measure::{
-    FRESH_AT_ONCE_SHARE, Measure, PREDICTION_ERROR_SHARE, READ_P99_MS, VISIBILITY_P99_MS,
+use quorate_report::metric::recorded::{
+    FRESH_AT_ONCE_SHARE, PREDICTION_ERROR_SHARE, READ_P99_MS, VISIBILITY_P99_MS,
     VISIBILITY_P999_MS, WRITE_P99_MS,
 };
-use quorate_report::trial::{Latencies, OperationResult, Visibility, latencies};
+use quorate_report::record::{Latencies, Measure, OperationResult, Visibility, latencies};
 use quorate_strategies::NodeId;
 use rand::seq::IndexedRandom;
 

@@ -2,7 +2,7 @@
 
 use crate::common::build::unknown;
 use quorate_platform::{cpu_model, file_system, memory_bytes};
-use quorate_report::hosts::Hardware;
+use quorate_report::store::hosts::Hardware;
 use std::path::Path;
 
 pub(crate) fn hardware(data: &Path) -> Hardware {

@@ -1,7 +1,7 @@
 //! CPU time and memory of the nodes and of the load.
 
 use crate::stores;
-use quorate_report::trial::ProcessUse;
+use quorate_report::record::ProcessUse;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 

@@ -2,7 +2,7 @@
 //! took, their use of disks, and waiting for a processor.
 
 use quorate_platform::{CpuCounters, cpu_counters, process_name, process_table};
-use quorate_report::trial::MachineUse;
+use quorate_report::record::MachineUse;
 use std::collections::BTreeMap;
 use std::time::Instant;
 

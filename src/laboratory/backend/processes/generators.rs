@@ -13,7 +13,7 @@ use crate::generator::preparation::Step;
 use crate::plan::Planned;
 use crate::settings::spec::Stage;
 use crate::settings::target::Member;
-use quorate_report::trial::{Interval, Mode};
+use quorate_report::record::{Interval, Mode};
 use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};

@@ -27,9 +27,8 @@ use crate::plan::roles::cast;
 use crate::settings::spec;
 use crate::settings::spec::Stage;
 use quorate_report::RunWriter;
-use quorate_report::hosts::HostUse;
-use quorate_report::internal::TrialRecord;
-use quorate_report::measure::Measure;
+use quorate_report::record::{Measure, Trial};
+use quorate_report::store::hosts::HostUse;
 use quorate_strategies::internal::{Breach, Scope, caught};
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
@@ -127,7 +126,7 @@ impl<'a> Processes<'a> {
         work: &dyn Work,
         id: &str,
         planned: &Planned,
-    ) -> Result<(TrialRecord, Vec<HostUse>), Error> {
+    ) -> Result<(Trial, Vec<HostUse>), Error> {
         if self.running.is_none() {
             self.start(id, planned)?;
             self.prime(work.ahead())?;
@@ -147,7 +146,7 @@ impl<'a> Processes<'a> {
         Ok(each.collect::<Result<Vec<_>, _>>()?.concat())
     }
 
-    fn trial(&mut self, id: &str, planned: &Planned) -> Result<(TrialRecord, Vec<HostUse>), Error> {
+    fn trial(&mut self, id: &str, planned: &Planned) -> Result<(Trial, Vec<HostUse>), Error> {
         let Context { plan, fleet, progress, interrupt, .. } = self.context;
         let running = self.running.as_mut().expect("a trial follows the start of its cluster");
         let mut real = RealTrial {

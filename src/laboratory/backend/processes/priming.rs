@@ -18,8 +18,8 @@ use crate::plan::carts::Carts;
 use crate::plan::reuse::{can_follow, needs_reload};
 use crate::plan::{Planned, operations};
 use crate::settings::spec::{LoadMode, Phases};
-use quorate_report::measure::{PRIMING_S, UNSTEADY};
-use quorate_report::trial::Mode;
+use quorate_report::metric::recorded::{PRIMING_S, UNSTEADY};
+use quorate_report::record::Mode;
 use quorate_workloads::Proportions;
 use std::time::{Duration, Instant};
 

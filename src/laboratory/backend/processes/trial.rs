@@ -28,10 +28,9 @@ use crate::settings::centers::Links;
 use crate::settings::faults::Fault;
 use crate::settings::spec::{MeasureKind, Phases};
 use quorate_checks::Operation;
-use quorate_report::hosts::HostUse;
-use quorate_report::internal::TrialRecord;
-use quorate_report::measure::{DISK_MIB, GC_PAUSE_SHARE, JIT_CPU_SHARE, Measure};
-use quorate_report::trial::Mode;
+use quorate_report::metric::recorded::{DISK_MIB, GC_PAUSE_SHARE, JIT_CPU_SHARE};
+use quorate_report::record::{Measure, Mode, Trial};
+use quorate_report::store::hosts::HostUse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -192,7 +191,7 @@ impl RealTrial<'_> {
     ///
     /// # Errors
     /// If a node ends that no fault killed: its last log lines are in the error.
-    pub fn run(&mut self, id: &str) -> Result<Option<TrialRecord>, Error> {
+    pub fn run(&mut self, id: &str) -> Result<Option<Trial>, Error> {
         let RealTrial { planned, phases, faults, .. } = *self;
         unless_interrupted(phases::run(self, (id, planned), phases, faults))
     }

@@ -6,8 +6,8 @@ use crate::backend::hosts::agent::sample::Sample;
 use crate::backend::machine::resources::{Usages, cpu_and_jit_s, used};
 use crate::common::error::Error;
 use crate::common::threads::at_once;
-use quorate_report::hosts::HostUse;
-use quorate_report::trial::{MachineUse, ProcessUse};
+use quorate_report::record::{MachineUse, ProcessUse};
+use quorate_report::store::hosts::HostUse;
 
 pub struct Meter(Usages);
 

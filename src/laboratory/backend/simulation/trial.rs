@@ -35,8 +35,7 @@ use crate::settings::faults::Fault;
 use crate::settings::spec::{MeasureKind, Phases};
 use quorate_api::READ_ONLY;
 use quorate_faults::Delay;
-use quorate_report::internal::TrialRecord;
-use quorate_report::trial::Mode;
+use quorate_report::record::{Mode, Trial};
 use quorate_simulator::{Config, Log, Purpose, SimStats, World, stream};
 use quorate_strategies::NodeId;
 use quorate_strategies::internal::{Apart, Breach, Scope, apart};
@@ -53,7 +52,7 @@ const START_LIMIT_US: u64 = 60_000_000;
 const MEETING_US: u64 = 10_000_000;
 
 /// A trial, or the breaches of its strategies that make it worthless.
-pub type Ending = Result<TrialRecord, Vec<Breach>>;
+pub type Ending = Result<Trial, Vec<Breach>>;
 
 /// What all trials of a run share.
 pub struct Bench<'a> {
@@ -87,7 +86,7 @@ impl Bench<'_> {
         }
     }
 
-    fn complete(&self, id: &str, planned: &Planned, done: Done) -> Result<TrialRecord, Error> {
+    fn complete(&self, id: &str, planned: &Planned, done: Done) -> Result<Trial, Error> {
         let mut harness = self.harness(planned, done)?;
         // Records are loaded to all their owners, whatever the network loses later.
         let network = harness.world.config().network;

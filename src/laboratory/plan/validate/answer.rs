@@ -9,16 +9,16 @@ use crate::settings::offer::has_linearizable;
 use crate::settings::parse::{NOTHING_EXPECTED, Source};
 use crate::settings::spec::{Backend, Experiment, Load, LoadMode, MeasureKind, RouteSpec, counts};
 use quorate_config::EngineConfig;
-use quorate_report::answer::{LEAST_FLUSHES, same_choice, share_a_load};
-use quorate_report::internal::recorded::LOSS_CHANCE;
-use quorate_report::internal::{Condition, Goal, LeastSample, Metric, Span, metrics_named};
-use quorate_report::measure::{
-    BALANCE, DIVERGED_KEYS, LASTING_MISTAKES, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES,
-    MISTAKE_DURATION_S, MISTAKEN_OBSERVERS, MISTAKES_PER_PEER_HOUR, MOVED_SHARE, MOVING_MAX_MS,
-    MOVING_P99_MS, MOVING_TIME_S, OPERATIONS_LEFT, Quantity, STALE_READS_SHARE, STREAMED_MIB,
+use quorate_report::metric::recorded::{
+    BALANCE, DIVERGED_KEYS, LASTING_MISTAKES, LOSS_CHANCE, LOST_UPDATES, LOST_UPDATES_SHARE,
+    LOST_WRITES, MISTAKE_DURATION_S, MISTAKEN_OBSERVERS, MISTAKES_PER_PEER_HOUR, MOVED_SHARE,
+    MOVING_MAX_MS, MOVING_P99_MS, MOVING_TIME_S, OPERATIONS_LEFT, STALE_READS_SHARE, STREAMED_MIB,
     UNENDED_MISTAKES, UNENDED_MOVES,
 };
-use quorate_report::trial::{Mode, Target};
+use quorate_report::metric::{LEAST_FLUSHES, LeastSample, Metric};
+use quorate_report::record::{Mode, Quantity, Span, Target};
+use quorate_report::tidy::{same_choice, share_a_load};
+use quorate_report::verdict::{Condition, Goal, metrics_named};
 use quorate_workloads::shape::Part;
 use quorate_workloads::{Kind, Workload};
 
@@ -106,7 +106,7 @@ impl Plan {
         let first = cells.next()?;
         let is_fixed = matches!(first.mode, Mode::Open { .. })
             && cells.clone().all(|cell| cell.mode == first.mode);
-        let is_sought = self.spec.answer.as_ref()?.highest.as_deref() == Some("rate");
+        let is_sought = self.spec.answer.as_ref()?.seeks_rate();
         if is_sought && is_fixed && !self.spec.searches_rate() {
             let note = "note: only one rate is offered, so the highest one stays unknown: list \
                         several, or leave `rate` out to search for it";
@@ -305,7 +305,7 @@ fn has_samples(
     (field, window): (&str, Option<Span>),
     (kind, percentile): (&str, f64),
 ) -> Result<(), SpecError> {
-    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
+    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.seeks_rate());
     let measure_s = spec.phases.measure_s;
     let (Mode::Open { rate }, false) = (spec.load.offered(measure_s), seeks_rate) else {
         return Ok(());

@@ -3,7 +3,7 @@
 use super::Trouble;
 use super::node::Node;
 use quorate_faults::{Conditions, Delay, DiskFault};
-use quorate_report::internal::FaultEffect;
+use quorate_report::record::FaultEffect;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

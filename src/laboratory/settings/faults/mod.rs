@@ -24,8 +24,7 @@ pub use self::process::{CpuTrouble, Kill, Pause};
 use self::node::Node;
 use self::random::Random;
 use quorate_faults::Conditions;
-use quorate_report::internal::{FaultEffect, FaultKind};
-use quorate_report::trial::FaultWindow;
+use quorate_report::record::{FaultEffect, FaultKind, FaultWindow};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -21,7 +21,7 @@ use crate::settings::target::{
 };
 use quorate_api::Level;
 use quorate_config::SyncPolicy;
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::{OutOfRange, of};
 use quorate_security::{Credentials, Secret, read_text};
 use quorate_strategies::{Entry, Invalid, NodeId, read};

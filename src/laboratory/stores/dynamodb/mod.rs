@@ -11,7 +11,7 @@ use crate::settings::target::{Connecting, Owners, Servers, Target, is_for_all};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use quorate_api::{Failure, Operation, Reply, Request};
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::{OutOfRange, of};
 use quorate_strategies::{Entry, Invalid, read};
 use quorate_workloads::Workload;

@@ -11,7 +11,7 @@ use super::tasks::Tasks;
 use crate::settings::spec::{ClusterSpec, RouteSpec};
 use crate::settings::target;
 use crate::settings::target::{Connecting, Owners, Servers, Target, is_for_all};
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::of;
 use quorate_strategies::{Entry, Invalid, read};
 use schemars::JsonSchema;

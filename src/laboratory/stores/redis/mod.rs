@@ -15,7 +15,7 @@ use super::{check_servers, resolve};
 use crate::settings::spec::{ClusterSpec, RouteSpec};
 use crate::settings::target::{Connecting, Member, Owners, Servers, Target, any_server};
 use quorate_config::SyncPolicy;
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::of;
 use quorate_strategies::{Entry, Invalid, read};
 use schemars::JsonSchema;

@@ -8,7 +8,7 @@ use crate::stores::quorate::{Quorate, owners, promise};
 use crate::stores::tasks::{Ask, Lost, Tasks};
 use parking_lot::Mutex;
 use quorate_api::{Level, Reply, Request};
-use quorate_report::trial::Promise;
+use quorate_report::record::Promise;
 use quorate_schema::{OutOfRange, of};
 use quorate_security::Connector;
 use quorate_strategies::{Entry, read};

@@ -3,7 +3,7 @@
 use super::*;
 use crate::collect::distinct;
 use crate::metric::Metric;
-use crate::record::{Interval, IntervalRecorder, RunRecord};
+use crate::record::{Interval, IntervalRecorder, Run};
 use crate::verdict::capacity::search_merit;
 use chart::Chart;
 
@@ -12,7 +12,7 @@ pub(super) fn description(yaml: &str) -> Description {
 }
 
 /// Each run comes with its experiment file.
-pub(super) fn chart_of(runs: &[(&RunRecord, &str)], yaml: &str) -> Result<Chart, PlotError> {
+pub(super) fn chart_of(runs: &[(&Run, &str)], yaml: &str) -> Result<Chart, PlotError> {
     let sources = runs.iter().zip(["one", "two"]).map(|((run, spec), dir)| Source {
         dir: dir.as_ref(),
         run,
@@ -26,7 +26,7 @@ pub(super) fn chart_of(runs: &[(&RunRecord, &str)], yaml: &str) -> Result<Chart,
     Ok(chart)
 }
 
-fn chart(run: &RunRecord, yaml: &str) -> Chart {
+fn chart(run: &Run, yaml: &str) -> Chart {
     chart_of(&[(run, "{}")], yaml).unwrap()
 }
 
@@ -39,7 +39,7 @@ fn values(chart: &Chart) -> Vec<f64> {
 }
 
 /// A trial for each value of one axis.
-pub(super) fn swept(axis: &str, values: &[&str]) -> RunRecord {
+pub(super) fn swept(axis: &str, values: &[&str]) -> Run {
     let mut run = quorums(&[50.0]);
     let trials = values.iter().map(|value| {
         let mut trial = run.trials[0].clone();
@@ -292,7 +292,7 @@ fn a_search_shows_the_rates_that_it_found_unless_the_load_is_asked_for() {
     assert_eq!(rates, [200.0, 100.0, 400.0, 200.0]);
 }
 
-fn bars(run: &RunRecord, yaml: &str) -> panel::Panel {
+fn bars(run: &Run, yaml: &str) -> panel::Panel {
     layout::figure(&chart(run, yaml), &description(yaml)).unwrap().panels.remove(0)
 }
 
@@ -333,8 +333,8 @@ fn an_outage_is_drawn_but_not_ranked() {
     let mut run = swept("nodes", &["3"]);
     let impact =
         crate::record::Impact { longest_outage_s: 0.5, outage_goes_on: true, ..Default::default() };
-    let (what, node, impact) = ("kill".into(), "n1".into(), Some(impact));
-    run.trials[0].faults.push(FaultWindow { what, node, from_s: 1.5, to_s: 2.0, impact });
+    let kill = crate::sample::fault("kill", "n1", 1.5, 2.0);
+    run.trials[0].faults.push(FaultWindow { impact: Some(impact), ..kill });
     let chart = chart(&run, "{y: longest_outage_s}");
     assert!(values(&chart) == [0.5] && chart.marks[0].caveats().eq(["lower bound"]));
     assert!(Metric::parse("longest_outage_s").unwrap_err().contains("cannot rank"));

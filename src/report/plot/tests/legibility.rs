@@ -4,7 +4,7 @@ use super::described::{chart_of, description, swept};
 use super::*;
 use crate::plot::figure::{Figure, Sample};
 
-fn figure_of(run: &RunRecord, spec: &str, yaml: &str) -> Figure {
+fn figure_of(run: &Run, spec: &str, yaml: &str) -> Figure {
     layout::figure(&chart_of(&[(run, spec)], yaml).unwrap(), &description(yaml)).unwrap()
 }
 
@@ -13,7 +13,7 @@ fn legend(figure: &Figure) -> Vec<&str> {
 }
 
 /// Two quorums in closed loops of 4, 16 and 64, and in an open one.
-fn loops() -> RunRecord {
+fn loops() -> Run {
     let mut run = quorums(&[100.0, 200.0, 400.0, 50.0]);
     for trial in &mut run.trials {
         let rate = crate::verdict::capacity::offered(trial) as u32;
@@ -120,8 +120,7 @@ fn the_last_panel_fills_its_row_and_grid_lines_pass_between_groups() {
 #[test]
 fn a_title_of_ones_own_still_says_simulated() {
     let mut run = quorums(&[50.0]);
-    let title =
-        |run: &RunRecord, more: &str| figure_of(run, "{}", &format!("{{y: rate, {more}}}")).title;
+    let title = |run: &Run, more: &str| figure_of(run, "{}", &format!("{{y: rate, {more}}}")).title;
     assert_eq!(title(&run, "title: Mine"), "Mine");
     run.info.backend = crate::record::SIMULATION.into();
     assert_eq!(title(&run, "title: Mine"), "Mine (simulated)");
@@ -136,8 +135,7 @@ fn a_title_of_ones_own_still_says_simulated() {
 fn a_fault_can_be_renamed_or_left_unshaded() {
     let mut run = swept("nodes", &["3"]);
     for (node, from_s) in [("n1", 0.0), ("n2", 1.0)] {
-        let (what, node, to_s) = ("stop".into(), node.into(), from_s + 1.0);
-        run.trials[0].faults.push(FaultWindow { what, node, from_s, to_s, impact: None });
+        run.trials[0].faults.push(crate::sample::fault("stop", node, from_s, from_s + 1.0));
     }
     let figure = figure_of(&run, "{}", "{kind: timeline, rename: {stop n1: '', stop n2: outage}}");
     assert_eq!(Vec::from_iter(figure.panels[0].spans.iter().map(|it| &it.label)), ["outage"]);
@@ -147,7 +145,7 @@ fn a_fault_can_be_renamed_or_left_unshaded() {
 #[test]
 fn zero_is_clear_of_the_frame_and_of_a_small_share() {
     let mut run = swept("nodes", &["2", "8", "32"]);
-    let panel = |run: &RunRecord, kind: &str| {
+    let panel = |run: &Run, kind: &str| {
         figure_of(run, "{}", &format!("{{x: nodes, y: failed, kind: {kind}}}")).panels.remove(0)
     };
     run.trials[2].operations[0].outcomes.failed = 100;

@@ -8,7 +8,7 @@ use super::drawing::{Anchor, Drawing, Text};
 use super::folder::{Prepared, free_name};
 use super::*;
 use crate::metric::recorded::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR};
-use crate::record::{FaultWindow, Mode, RunRecord, Selection, TrialRecord};
+use crate::record::{FaultWindow, Mode, Run, Selection, Trial};
 use crate::sample::{self, Matrix};
 use crate::verdict::capacity::search_merit;
 use std::collections::BTreeSet;
@@ -23,7 +23,7 @@ fn long_label(settings: u32, last: u32) -> String {
 }
 
 /// Trials whose every name is long: labels, a workload, offered rates, faults.
-fn long_named() -> RunRecord {
+fn long_named() -> Run {
     let matrix = Matrix {
         levels: &[(1, 1), (3, 3)],
         workloads: &["a_workload_whose_name_is_one_word_that_is_longer_than_any_page_is_wide_\
@@ -39,10 +39,10 @@ fn long_named() -> RunRecord {
     let mut info = sample::info();
     info.question = format!("{} {}?", info.question, "why ".repeat(80) + &"w".repeat(300));
     info.targets.iter_mut().for_each(|target| target.below_ms = 123_456.789);
-    RunRecord::new(info, trials)
+    Run::new(info, trials)
 }
 
-fn rename(index: u32, trial: &mut TrialRecord) {
+fn rename(index: u32, trial: &mut Trial) {
     let label = long_label(12, trial.cell.r);
     trial.cell.labels.insert("strategies.compaction".into(), label);
     trial.cell.repeat += 10;
@@ -52,24 +52,23 @@ fn rename(index: u32, trial: &mut TrialRecord) {
     };
     trial.saturated = true;
     let node = "n1".repeat(80);
-    let what = "stop".to_string();
-    trial.faults.push(FaultWindow { what, node, from_s: 1.0, to_s: 2.0, impact: None });
+    trial.faults.push(sample::fault("stop", &node, 1.0, 2.0));
     trial.measures = vec![
         DETECTION_TIME_S.of(1_234_567.8 + f64::from(index), 3),
         MISTAKES_PER_PEER_HOUR.of(f64::from(index), 3),
     ];
 }
 
-fn figures(run: &RunRecord) -> Vec<Prepared> {
+fn figures(run: &Run) -> Vec<Prepared> {
     let summary = sample::summary(run.clone());
     let table = Table::of(
-        vec![Source::new(&summary.dir, summary.record(), summary.admitted.clone()).unwrap()],
+        vec![Source::new(&summary.dir, summary.run(), summary.admitted.clone()).unwrap()],
         search_merit,
     );
     folder::prepare(&table, &summary).unwrap().0
 }
 
-fn timelines(run: &RunRecord) -> Vec<Prepared> {
+fn timelines(run: &Run) -> Vec<Prepared> {
     figures(run).into_iter().filter(|it| it.name.starts_with("timeline-")).collect()
 }
 
@@ -130,7 +129,7 @@ fn no_text_is_cut_however_long_the_names_are() {
 #[test]
 fn a_timeline_counts_what_failed_after_its_end() {
     let mut run = long_named();
-    let notes = |run: &RunRecord| timelines(run)[0].figure.notes.concat();
+    let notes = |run: &Run| timelines(run)[0].figure.notes.concat();
     assert!(!notes(&run).contains("after the end"));
     run.trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.unknown += 1_234);
     assert!(notes(&run).contains("after the end (at least 1,234)"), "{}", notes(&run));
@@ -163,10 +162,8 @@ fn every_figure_says_where_disturbed_trials_count() {
 
 #[test]
 fn the_model_of_compaction_has_a_legend_as_long_as_its_strategies() {
-    let line = |last| super::super::amplification::Line {
-        label: long_label(15, last),
-        points: Vec::new(),
-    };
+    let line =
+        |last| super::amplification_data::Line { label: long_label(15, last), points: Vec::new() };
     let lines: Vec<_> = (0..5).map(line).collect();
     let chart = amplification::chart(&"a load of many words ".repeat(30), &lines);
     let drawing = layout::figure(&chart, &Description::default()).unwrap().draw();
@@ -194,16 +191,16 @@ fn a_name_is_kept_where_it_can_be() {
     assert_eq!(free_name(&"l".repeat(500), &taken), "l".repeat(NAME_LENGTH) + "-2");
 }
 
-fn quorums(rates: &[f64]) -> RunRecord {
+fn quorums(rates: &[f64]) -> Run {
     let levels = &[(1, 1), (3, 3)];
     let matrix = Matrix { levels, workloads: &["ycsb_a"], rates, repeats: 3, seconds: 2 };
-    RunRecord::new(sample::info(), sample::trials(&matrix))
+    Run::new(sample::info(), sample::trials(&matrix))
 }
 
 #[test]
 fn the_first_figure_has_the_numbers_and_targets_of_the_main_table() {
     let summary = sample::summary(quorums(&[500.0]));
-    let (figure, table) = (figures(summary.record()).remove(0), summary.overview());
+    let (figure, table) = (figures(summary.run()).remove(0), summary.overview());
     assert_eq!((&*figure.name, figure.figure.panels.len()), ("answer", table.metrics.len()));
     for (column, panel) in figure.figure.panels.iter().enumerate() {
         for row in 0..2 {
@@ -244,8 +241,8 @@ fn the_page_gets_the_timeline_of_the_median_trial() {
     let mut run = quorums(&[500.0]);
     assert!(timelines(&run).is_empty());
     for trial in &mut run.trials {
-        let (what, node) = ("kill".into(), format!("n{}", trial.cell.repeat));
-        trial.faults = vec![FaultWindow { what, node, from_s: 1.0, to_s: 2.0, impact: None }];
+        let node = format!("n{}", trial.cell.repeat);
+        trial.faults = vec![sample::fault("kill", &node, 1.0, 2.0)];
         trial.operations[0].outcomes.failed = [90, 1, 5][trial.cell.repeat as usize - 1];
     }
     let shown = timelines(&run).into_iter().filter(|figure| figure.wanted.on_page);

@@ -12,7 +12,7 @@ mod words;
 use super::{Answer, Outcome, Sample, bias, check};
 use crate::collect::distinct;
 use crate::metric::Metric;
-use crate::record::{Aliases, BACKEND_LABEL, Cell, RunRecord, SIMULATION, TrialRecord};
+use crate::record::{Aliases, BACKEND_LABEL, Cell, Run, SIMULATION, Trial};
 use crate::text::Sheet;
 use crate::tidy::choices::{Grid, same_load};
 use crate::tidy::variant::{Variant, Variants};
@@ -65,10 +65,10 @@ pub(crate) struct Estimate {
 
 impl Tradeoff {
     /// The trade-off that the run asks for, if any.
-    pub fn asked(RunRecord { info, trials, design }: &RunRecord) -> Option<Self> {
+    pub fn asked(Run { info, trials, design }: &Run) -> Option<Self> {
         let metrics = info.goal()?.tradeoff()?;
         let limits = info.stated_limits();
-        let missed = |cell: &[&TrialRecord]| {
+        let missed = |cell: &[&Trial]| {
             let limit = limits.iter().find(|limit| check(limit, cell).is_missed())?;
             Some(format!("misses {limit}"))
         };
@@ -79,9 +79,9 @@ impl Tradeoff {
 
     /// `missed` names a condition that the trials of a cell violate.
     pub fn of(
-        trials: &[TrialRecord],
+        trials: &[Trial],
         metrics: [Metric; 2],
-        missed: impl Fn(&[&TrialRecord]) -> Option<String>,
+        missed: impl Fn(&[&Trial]) -> Option<String>,
     ) -> Self {
         let (table, variants) = (Grid::whole(trials), Variants::of(trials));
         let cells: Vec<&Cell> = trials.iter().map(|trial| &trial.cell).collect();
@@ -185,7 +185,7 @@ impl Estimate {
     /// The error says why the trials have no value.
     fn of(
         metric: &Metric,
-        trials: &[&TrialRecord],
+        trials: &[&Trial],
         table: &Grid<'_>,
         load: usize,
     ) -> Result<Self, String> {

@@ -6,7 +6,7 @@ use crate::collect::distinct;
 use crate::metric::Metric;
 use crate::metric::recorded::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR, UNDETECTED_DEATHS};
 use crate::number;
-use crate::record::{Mode, PROCESSES, RunRecord, Wanted};
+use crate::record::{Mode, PROCESSES, Run, Wanted};
 use crate::sample::{self, Matrix};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus as Random;
@@ -14,7 +14,7 @@ use rand_xoshiro::Xoshiro256PlusPlus as Random;
 const ASKED: &str = "{tradeoff: [mistakes_per_peer_hour, detection_time_s]}";
 
 /// Three trials at each (x, y) of each strategy, with up to 2 % of noise.
-pub(crate) fn run(curves: &[(&str, &[(f64, f64)])]) -> RunRecord {
+pub(crate) fn run(curves: &[(&str, &[(f64, f64)])]) -> Run {
     let matrix =
         Matrix { levels: &[(2, 2)], workloads: &["none"], rates: &[1.0], repeats: 3, seconds: 0 };
     let (mut random, mut trials) = (Random::seed_from_u64(1), Vec::new());
@@ -34,12 +34,12 @@ pub(crate) fn run(curves: &[(&str, &[(f64, f64)])]) -> RunRecord {
     }
     let mut info = sample::info();
     (info.answer, info.targets) = (serde_yaml::from_str(ASKED).unwrap(), Vec::new());
-    RunRecord::new(info, trials)
+    Run::new(info, trials)
 }
 
-fn judged(run: RunRecord) -> (Answer, Tradeoff) {
+fn judged(run: Run) -> (Answer, Tradeoff) {
     let summary = sample::summary(run);
-    let tradeoff = Tradeoff::asked(summary.record()).unwrap();
+    let tradeoff = Tradeoff::asked(summary.run()).unwrap();
     (summary.answer, tradeoff)
 }
 
@@ -195,7 +195,9 @@ fn the_field_is_written_as_it_was_read_and_bad_ones_are_refused() {
         ("{tradeoff: [rate, failed], lowest: failed}", "another goal"),
     ] {
         let read = serde_yaml::from_str::<Wanted>(yaml).map_err(|error| error.to_string());
-        let error = read.and_then(|it| it.goal().map_err(|error| error.message)).unwrap_err();
+        let error = read
+            .and_then(|it| crate::verdict::Goal::of(&it).map_err(|error| error.message))
+            .unwrap_err();
         assert!(error.contains(said), "{yaml}: {error}");
     }
 }

@@ -20,7 +20,7 @@ use crate::settings::spec::Phases;
 use crate::settings::target::{Member, TargetChoice};
 use crate::stores::cassandra::installation::Installation;
 use bytes::Bytes;
-use quorate_report::trial::Interval;
+use quorate_report::record::Interval;
 use quorate_security::Credentials;
 use quorate_strategies::internal::Breach;
 use serde::{Deserialize, Serialize};

@@ -20,7 +20,7 @@ use crate::settings::spec::Phases;
 use crate::settings::target::{Member, Store};
 use crate::stores::connection::Connection;
 use bytes::Bytes;
-use quorate_report::trial::Interval;
+use quorate_report::record::Interval;
 use quorate_strategies::NodeId;
 use quorate_workloads::Share;
 use serde::{Deserialize, Serialize};

@@ -3,8 +3,7 @@
 use crate::common::error::Error;
 use crate::plan::Planned;
 use bytes::Bytes;
-use quorate_report::internal::{FaultKind, TrialRecord, Value};
-use quorate_report::trial::{Latencies, OperationResult, ScheduleLag, Trial};
+use quorate_report::record::{Latencies, OperationResult, ScheduleLag, Trial, Value};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 
@@ -44,8 +43,7 @@ pub struct PackedTrial {
     #[serde(with = "crate::generator::transfer")]
     schedule: ScheduleLag,
     history: Bytes,
-    seconds: Vec<quorate_report::intervals::SecondHistograms>,
-    fault_kinds: Vec<FaultKind>,
+    seconds: Vec<quorate_report::record::SecondHistograms>,
     values: BTreeMap<String, Value>,
     start_ms: Option<u64>,
     attempts_per_s: Vec<f64>,
@@ -53,42 +51,34 @@ pub struct PackedTrial {
 }
 
 impl PackedTrial {
-    pub fn new(record: TrialRecord) -> PackedTrial {
-        let TrialRecord { trial: mut rest, fault_kinds, values, start_ms, attempts_per_s, .. } =
-            record;
+    pub fn new(mut rest: Trial) -> PackedTrial {
         PackedTrial {
             operations: std::mem::take(&mut rest.operations),
             by_node: std::mem::take(&mut rest.by_node),
             schedule: rest.schedule.clone(),
             history: std::mem::take(&mut rest.judged.history).into(),
             seconds: std::mem::take(&mut rest.judged.seconds),
-            fault_kinds,
-            values,
-            start_ms,
-            attempts_per_s,
+            values: std::mem::take(&mut rest.values),
+            start_ms: rest.start_ms,
+            attempts_per_s: std::mem::take(&mut rest.attempts_per_s),
             rest,
         }
     }
 
-    pub fn unpack(self) -> TrialRecord {
+    pub fn unpack(self) -> Trial {
         let PackedTrial {
             operations,
             by_node,
             schedule,
             history,
             seconds,
-            fault_kinds,
             values,
             start_ms,
             attempts_per_s,
             mut rest,
         } = self;
         (rest.judged.history, rest.judged.seconds) = (history.into(), seconds);
-        let mut record =
-            TrialRecord::new(Trial { operations, by_node, schedule, ..rest }, fault_kinds);
-        (record.values, record.start_ms) = (values, start_ms);
-        record.attempts_per_s = attempts_per_s;
-        record
+        Trial { operations, by_node, schedule, values, start_ms, attempts_per_s, ..rest }
     }
 }
 
