@@ -10,6 +10,9 @@
 //! An engine stores bytes. It does not know versions or replicas: the protocol merges versions
 //! before it writes a record. If two commits write the same key, the later one wins.
 //!
+//! [`open`] takes an [`EngineConfig`]. [`inspect`] and [`bulk`] work on the folder of an engine
+//! that is not open. The parts of `lsm` are public for benchmarks and fuzz targets.
+//!
 //! `peek` never waits for the disk, so the server calls it in the thread of the protocol. `get` and
 //! `commit` may wait, so the server calls them in other threads.
 //!

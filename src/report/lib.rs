@@ -13,14 +13,14 @@
 //! [`RunWriter`] records each trial. [`render`] makes everything else from these files alone, so
 //! `quorate report` shows an old run exactly as it was shown first.
 //!
-//! The modules are layers. Each uses only those above it:
+//! The modules are layers. Each uses only those above it, and other crates import from them:
 //!
 //! | Module | Job |
 //! |---|---|
 //! | `collect`, `words`, `number`, `text`, `error` | Helpers that know nothing of runs |
 //! | `record` | Trials and runs as plain data, and which trials count |
 //! | `metric` | The registry: each metric's unit, direction and scale, and how to obtain it |
-//! | `store` | The files of a record, and reading them |
+//! | `store` | The files of a run, and reading them |
 //! | `tidy` | The tidy table, and its views by cell and by choice |
 //! | `verdict` | The answer to the experiment's question, and the rate search |
 //! | `compare` | Two runs, or two sides of one, and guards |

@@ -5,6 +5,8 @@
 //!   simulator ─► Engine ◄──── its own disks   with faults, in virtual time
 //! ```
 //!
+//! [`Engine`] is the trait, [`Write`] a change in a batch, and [`Entry`] one of a bulk write.
+//!
 //! It is a crate of its own, so that the simulator needs no engine, and a change of an engine does
 //! not compile the laboratory again.
 //!
