@@ -16,6 +16,7 @@ struct Crate {
 }
 
 const CRATES: &[Crate] = &[
+    Crate { folder: "src/config", order: &["address", "engine", "cluster", "node"], pure: &[] },
     Crate {
         folder: "src/laboratory",
         order: &[

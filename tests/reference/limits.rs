@@ -7,7 +7,7 @@ use syn::{BinOp, Expr, Item, Lit};
 const LIMITS: &[(&str, &str, &str)] = &[
     ("src/api/factor.rs", "MAX", "Replicas per key"),
     ("src/protocol/cluster/routing.rs", "COMMITTEE", "Members that vote on membership changes"),
-    ("src/config/lib.rs", "RECORD_BYTES", "Record size, including all siblings"),
+    ("src/config/cluster/limits.rs", "RECORD_BYTES", "Record size, including all siblings"),
     ("src/protocol/coordinator/request.rs", "CONTEXT_BYTES", "Context token in a request"),
     (
         "strategies/conflict/vector_clock.rs",

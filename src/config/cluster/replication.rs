@@ -1,6 +1,6 @@
-//! The replication factor in the settings. Files have one field for it, `n`.
+//! The replication factor and the default levels. Files have one field for the factor, `n`.
 
-use crate::{ClusterConfig, ReadFanout, Replication};
+use crate::ClusterConfig;
 use quorate_api::Level;
 use quorate_api::factor::Factor;
 use quorate_api::guarantees::{Defaults, ReadRepair};
@@ -8,10 +8,72 @@ use quorate_schema::OutOfRange;
 use quorate_strategies::Member;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
+/// The most copies of a key. A set of owners has room for twice as many, while ranges move.
+pub const REPLICAS_MAX: usize = Factor::MAX;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(from = "File", into = "File")]
+#[schemars(with = "File")]
+pub struct Replication {
+    /// Replication factor (N), over all data centres.
+    pub n: usize,
+    /// How many of the `n` replicas each data centre holds. Empty: they are spread evenly. See
+    /// [`Replication::set_factor`].
+    pub data_centers: BTreeMap<String, usize>,
+    /// The factor for which ranges are moving. Only a running node sets it.
+    pub next_factor: Option<Factor>,
+    /// Default read consistency level (R): `one`, `two`, `quorum`, `all` or a number of replicas.
+    pub r: Level,
+    /// Default write consistency level (W).
+    pub w: Level,
+    /// Replicas that a read contacts first: the `needed` R, or `all` N.
+    pub read_fanout: ReadFanout,
+    /// Use sloppy quorums by default: fallback replicas count in place of owners that are down.
+    /// This improves availability, but R + W > N no longer guarantees fresh reads. Fallback
+    /// replicas store whole records with any `handoff` strategy.
+    pub sloppy: bool,
+    /// Automatically remove nodes that are down for `timing.failed_after_ms`, and re-replicate
+    /// their data. Suspended while any keyspace has sloppy quorums, writes to one replica, or
+    /// gets fresh reads from one.
+    pub remove_failed: bool,
+    /// Prefixes of linearizable keys. Their writes use Paxos, and `If-Match` is compare-and-set.
+    /// `[""]` selects all keys.
+    pub linearizable: Vec<String>,
+    /// How a read repairs the stale replicas that it meets.
+    pub read_repair: ReadRepair,
+}
+
+impl Default for Replication {
+    fn default() -> Self {
+        let quorum = Level::Quorum;
+        Replication {
+            n: 3,
+            data_centers: BTreeMap::new(),
+            next_factor: None,
+            r: quorum,
+            w: quorum,
+            read_fanout: ReadFanout::Needed,
+            sloppy: false,
+            remove_failed: false,
+            linearizable: Vec::new(),
+            read_repair: ReadRepair::default(),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ReadFanout {
+    Needed,
+    All,
+}
+
+// `Replication` as a file has it.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(rename = "Replication", deny_unknown_fields, default)]
-pub(crate) struct File {
+struct File {
     /// Replication factor (N): a number, or one per data centre as in `{east: 3, west: 3}`.
     n: Factor,
     /// Default read consistency level (R): `one`, `two`, `quorum`, `all`, `local_one`,
@@ -102,6 +164,36 @@ impl Replication {
         } else {
             level.needed(self.n)
         }
+    }
+
+    /// How many replicas a read asks, if it sees the writes of its own data centre.
+    pub fn fresh_read_quorum(&self) -> Option<usize> {
+        self.factor().spread().is_fresh_locally(self.r, self.w).then(|| self.needed(self.r))
+    }
+
+    /// Whether the owners of a key agree on each write.
+    #[inline]
+    pub fn is_linearizable(&self, key: &[u8]) -> bool {
+        self.linearizable.iter().any(|prefix| key.starts_with(prefix.as_bytes()))
+    }
+
+    /// Refuses what a cluster of `nodes` members cannot offer.
+    pub fn check(&self, nodes: usize) -> Result<(), OutOfRange> {
+        let n = self.n;
+        if n > REPLICAS_MAX || n != self.factor().total() {
+            let allowed = format!("the sum over all data centres, at most {REPLICAS_MAX}");
+            return Err(OutOfRange::new("n", n, allowed));
+        }
+        if n > nodes {
+            return Err(OutOfRange::new("n", n, format!("1 to {nodes}, the number of nodes")));
+        }
+        for (field, level) in [("r", self.r), ("w", self.w)] {
+            if !(1..=n).contains(&level.needed(n)) {
+                let allowed = format!("a level that needs 1 to {n} replicas, since `n` is {n}");
+                return Err(OutOfRange::new(field, level, allowed));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -1,44 +1,11 @@
-//! Settings that a node accepts, but that probably do not have the intended effect.
+//! Settings of a cluster that a node accepts, but that probably do not have the intended effect.
 
-use crate::{ClusterConfig, NodeConfig, RECORD_BYTES, REPLICAS_MAX};
+use crate::{ClusterConfig, RECORD_BYTES};
 use quorate_api::guarantees::{self, Guarantees};
 use quorate_schema::OutOfRange;
 use quorate_strategies::Topology;
 use quorate_strategies::detection::Verdict;
 use quorate_strategies::internal::{apart, hanging};
-
-impl NodeConfig {
-    /// The doubtful settings of a valid configuration. `allowed` says what is recommended.
-    pub fn warnings(&self) -> Vec<OutOfRange> {
-        let nodes = if self.join.is_empty() { self.members.len() } else { REPLICAS_MAX };
-        self.wildcard_addresses()
-            .chain(self.cluster.warnings(nodes))
-            .chain(self.cluster.large_buffers())
-            .chain(self.few_ranges())
-            .collect()
-    }
-
-    /// An experiment derives its splits, so only a node file is warned.
-    fn few_ranges(&self) -> Option<OutOfRange> {
-        let splits = self.cluster.strategies.partitioning.settings().get("splits")?.as_array()?;
-        let (members, n) = (self.members.len(), self.cluster.replication.n);
-        let allowed = "several for each node, from `quorate cluster splits`: a cluster cannot \
-                       change them later, and keys with a common prefix would fill a few nodes";
-        let field = "cluster.strategies.partitioning.ranges.splits";
-        let is_few = splits.is_empty() || members > n && splits.len() + 1 < members;
-        is_few.then(|| OutOfRange::new(field, format!("{} splits", splits.len()), allowed))
-    }
-
-    /// Members at an address such as `0.0.0.0`, which other hosts cannot connect to.
-    pub(crate) fn wildcard_addresses(&self) -> impl Iterator<Item = OutOfRange> {
-        let members = self.members.iter().enumerate();
-        let all = members.flat_map(|(at, it)| [(at, "grpc", &it.grpc), (at, "http", &it.http)]);
-        all.filter(|(_, _, address)| address.is_unspecified()).map(|(at, name, address)| {
-            let allowed = "an address at which others reach this node; `listen` takes this one";
-            OutOfRange::new(format!("members[{at}].{name}"), address, allowed)
-        })
-    }
-}
 
 impl ClusterConfig {
     /// The doubtful settings of a valid cluster with `nodes` members.
@@ -76,7 +43,7 @@ impl ClusterConfig {
 
     /// Buffers come on top of the memory, for which the manual allows half as much again. Only a
     /// node has derived their size.
-    fn large_buffers(&self) -> Option<OutOfRange> {
+    pub(crate) fn large_buffers(&self) -> Option<OutOfRange> {
         let (found, buffer) = (self.limits.memory_mib?, self.limits.buffer_mib as u64);
         let allowed = format!(
             "at least {}, or less `value_bytes` or `buffer_mib`: with {buffer} MiB of buffers, \

@@ -1,6 +1,7 @@
 //! A node's settings from an optional file, with overrides from flags and the environment.
 
-use crate::{ConfigError, EngineConfig, NodeConfig, Profile};
+use crate::cluster::memory;
+use crate::{EngineConfig, NodeConfig, Profile};
 use quorate_schema::OutOfRange;
 use quorate_schema::yaml::{self, Malformed};
 use serde_json::{Map, Value, json};
@@ -9,6 +10,26 @@ use std::str::FromStr;
 
 /// The default of `limits.key_bytes` with the Redis profile. Caches put whole URLs into their keys.
 const REDIS_KEY_BYTES: usize = 4_096;
+
+/// Why a configuration cannot be taken. The text says where, what was found, and what is allowed.
+#[derive(Debug, thiserror::Error)]
+pub enum ConfigError {
+    #[error("{path}: {source}")]
+    Read { path: String, source: std::io::Error },
+    #[error("{path}{}{}: {}", line_suffix(.malformed.line), field_prefix(&.malformed.field),
+        .malformed.message)]
+    Parse { path: String, malformed: Malformed },
+    #[error("{path}: {refused}")]
+    Invalid { path: String, refused: OutOfRange },
+}
+
+fn line_suffix(line: Option<usize>) -> String {
+    line.map(|line| format!(":{line}")).unwrap_or_default()
+}
+
+fn field_prefix(field: &str) -> String {
+    if field.is_empty() { String::new() } else { format!(": {field}") }
+}
 
 /// A new value for one setting. As text it is `PATH=VALUE`, with the value in YAML.
 #[derive(Clone, Debug, PartialEq)]
@@ -77,13 +98,13 @@ impl Sources {
     pub fn load(&self) -> Result<NodeConfig, ConfigError> {
         let (mut config, text) = self.load_with_text()?;
         let document = yaml::read(&text).unwrap_or_default();
-        let default = crate::memory::default_mib(&document, self.machine_bytes);
+        let default = memory::default_mib(&document, self.machine_bytes);
         // `btree` needs a disk reserve that grows with its cache.
         let default = default.filter(|_| matches!(config.cluster.engine, EngineConfig::Lsm(_)));
         config.cluster.limits.memory_mib = config.cluster.limits.memory_mib.or(default);
         if document["cluster"]["limits"].get("buffer_mib").is_none() {
             let limits = &mut config.cluster.limits;
-            limits.buffer_mib = crate::memory::default_buffer_mib(limits);
+            limits.buffer_mib = memory::default_buffer_mib(limits);
         }
         let has_profile = config.cluster.profile == Some(Profile::Redis);
         if has_profile && document["cluster"]["limits"].get("key_bytes").is_none() {

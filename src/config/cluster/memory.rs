@@ -1,6 +1,6 @@
 //! Divides `limits.memory_mib` among the parts of a node, and chooses its default.
 
-use crate::limits::BUFFER_MIB;
+use super::limits::BUFFER_MIB;
 use crate::{BtreeConfig, ClusterConfig, EngineConfig, Limits, LsmConfig};
 use quorate_schema::OutOfRange;
 use serde_json::{Value, json};

@@ -1,9 +1,16 @@
 //! What a node refuses.
 
-use crate::memory::{LEAST_MIB, MOST_MIB};
-use crate::{IN_FLIGHT_MAX, RECORD_BYTES};
+use super::memory::{LEAST_MIB, MOST_MIB};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+/// Requests that a table can name: the width of the slot in a request's id.
+pub const IN_FLIGHT_MAX: usize = 1 << 20;
+
+/// The largest record, with all its siblings. An engine must be able to write it in one batch. A
+/// single write may fill only an N-th of it. So the records of N replicas can still be merged after
+/// a network partition.
+pub const RECORD_BYTES: usize = (32 << 20) - (128 << 10);
 
 pub(crate) const BUFFER_MIB: usize = 1_024;
 const CONNECTIONS: usize = 16_384;
