@@ -77,7 +77,7 @@ impl PythonFile {
 
     /// The first twelve digits of its SHA-256.
     pub fn short_hash(&self) -> String {
-        Sha256::digest(&self.text).iter().take(6).map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(&Sha256::digest(&self.text)[..6])
     }
 }
 

@@ -125,7 +125,7 @@ fn hash(program: &Path) -> String {
         }
         Ok::<_, std::io::Error>(sum.finalize())
     };
-    sum().map_or_else(|_| unknown(), |it| it.iter().map(|byte| format!("{byte:02x}")).collect())
+    sum().map_or_else(|_| unknown(), hex::encode)
 }
 
 /// `2026-01-31T23:59:59Z`.
