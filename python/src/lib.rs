@@ -32,7 +32,7 @@ mod threads;
 
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
-use quorate_laboratory::internal::python::{Interpreter, PythonFile, set_interpreter};
+use quorate_laboratory::python::{Interpreter, PythonFile, set_interpreter};
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;

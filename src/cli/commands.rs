@@ -133,7 +133,7 @@ impl Cli {
 
 /// Runs the command line. Without a registry, the command's Python files decide on the strategies.
 pub fn main(registry: Option<Registry>) -> ExitCode {
-    quorate_laboratory::internal::allow_own_processes();
+    quorate_laboratory::allow_own_processes();
     let run = || {
         registry.map_or(Ok(()), Registry::install)?;
         let line = python::load_given(has_python_option)?;

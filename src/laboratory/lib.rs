@@ -63,53 +63,11 @@ pub use common::{program, python};
 pub use plan::matrix::plan_experiment;
 pub use plan::reach::{Reach, reach};
 pub use plan::{Plan, Planned};
-pub use runner::Options;
 pub use runner::laws::{allow_own_processes, check as check_laws, check_here as check_laws_here};
 pub use runner::listing::listing;
+pub use runner::{Options, run};
 pub use settings::parse::{Source, read_experiment};
 pub use settings::python::Paths as PythonPaths;
 pub use settings::spec::{Backend, Experiment, Phases};
 pub use settings::target::Targets;
 pub use stores::promises::{durability_of, promises};
-
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::analysis::ranges::KeyRanges;
-    pub use crate::backend::capacity::check as check_capacity;
-    pub use crate::backend::estimate::expected;
-    pub use crate::backend::hosts::agent::{Job, identity as agent_identity, serve as serve_agent};
-    pub use crate::backend::hosts::sweep;
-    pub use crate::backend::simulation;
-    pub use crate::common::build::Build;
-    pub use crate::common::error::{Error, SpecError};
-    pub use crate::common::interrupt::{ENDED_BY_SIGINT, Interrupt};
-    pub use crate::common::{program, python};
-    pub use crate::plan::matrix::plan_experiment;
-    pub use crate::plan::reach::{Reach, reach};
-    pub use crate::plan::{Plan, Planned};
-    pub use crate::runner::Options;
-    pub use crate::runner::laws::{
-        allow_own_processes, check as check_laws, check_here as check_laws_here,
-    };
-    pub use crate::runner::listing::listing;
-    pub use crate::runner::run;
-    pub use crate::settings::parse::{Source, read_experiment};
-    pub use crate::settings::python::Paths as PythonPaths;
-    pub use crate::settings::spec::{Backend, Experiment, Phases};
-    pub use crate::settings::target::Targets;
-    pub use crate::stores::promises::{durability_of, promises};
-}
-#[doc(hidden)]
-pub mod run {
-    pub use crate::internal as interrupt;
-    pub use crate::internal as provenance;
-    pub use crate::runner::Options;
-}
-#[doc(hidden)]
-pub use {
-    internal as error, internal as hosts, internal as parse, internal as spec, internal as target,
-};
-#[doc(hidden)]
-pub mod agent {
-    pub use crate::backend::hosts::agent::{Job, identity, serve};
-}

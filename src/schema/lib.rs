@@ -21,10 +21,6 @@
 
 mod check;
 mod fields;
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::limit::*;
-}
 mod limit;
 mod near;
 pub mod text;

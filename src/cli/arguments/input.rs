@@ -1,7 +1,7 @@
 //! Reads a file that an argument names.
 
 use anyhow::Context;
-use quorate_schema::internal::FILE_BYTES;
+use quorate_schema::FILE_BYTES;
 use std::io::Read;
 use std::path::Path;
 

@@ -2,7 +2,7 @@
 
 use crate::cli::output::print;
 use crate::cli::program::BUILD;
-use quorate_laboratory::agent;
+use quorate_laboratory::{agent_identity, serve_agent};
 use serde_json::Value;
 use std::io::IsTerminal;
 use std::path::PathBuf;
@@ -25,11 +25,11 @@ pub struct Args {
 /// `job` runs a batch of simulations.
 pub fn run(args: Args, job: fn(Value) -> Result<Value, String>) -> anyhow::Result<ExitCode> {
     match args.dir {
-        None => print(agent::identity(&BUILD)? + "\n")?,
+        None => print(agent_identity(&BUILD)? + "\n")?,
         Some(dir) => {
             let advice = "standard input is a terminal; `quorate experiment --hosts` starts agents";
             anyhow::ensure!(!std::io::stdin().is_terminal(), advice);
-            agent::serve(&dir, job)?;
+            serve_agent(&dir, job)?;
         }
     }
     Ok(ExitCode::SUCCESS)

@@ -6,10 +6,9 @@ use crate::cli::program::{BUILD, python};
 use crate::cli::results::consent::{Consent, Use, is_saved};
 use crate::cli::results::runs::{self, code};
 use anyhow::ensure;
-use quorate_laboratory::error::Error;
-use quorate_laboratory::internal::{self, Experiment, Plan, plan_experiment, read_experiment};
-use quorate_laboratory::run;
-use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
+use quorate_laboratory::{
+    ENDED_BY_SIGINT, Error, Experiment, Interrupt, Options, Plan, plan_experiment, read_experiment,
+};
 use quorate_report::record::{Run, Trial};
 use quorate_report::{Presentation, Selection, Summary, read, render_with};
 use std::path::{Path, PathBuf};
@@ -104,13 +103,13 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         say(format!("quorate: warning: {}", warning.with_settings(&settings)));
     }
     if args.dry_run {
-        internal::check_capacity(&plan, args.resume.as_ref().unwrap_or(&args.out))?;
+        quorate_laboratory::check_capacity(&plan, args.resume.as_ref().unwrap_or(&args.out))?;
         let there = args.resume.as_deref().map(read).transpose()?;
         list(&plan, &there.map(|run| run.trials).unwrap_or_default())?;
         return Ok(ExitCode::SUCCESS);
     }
     let Args { out, keep_data, resume, .. } = args;
-    let options = run::Options { out, keep_data, resume, build: BUILD };
+    let options = Options { out, keep_data, resume, build: BUILD };
     let Some((summary, code)) = perform_with(&plan, &options, Selection::of(args.all_trials))?
     else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));
@@ -142,24 +141,24 @@ fn with_more_repeats(dir: &Path, count: u32) -> anyhow::Result<String> {
 /// The output of `--dry-run`.
 pub fn list(plan: &Plan, there: &[Trial]) -> anyhow::Result<()> {
     let notes: String = plan.notes.iter().map(|it| format!("{it}\n")).collect();
-    print(internal::listing(plan, there) + &notes)?;
+    print(quorate_laboratory::listing(plan, there) + &notes)?;
     Ok(())
 }
 
 /// Runs a plan until its end or Ctrl-C, and says with which code to exit. None: it was interrupted
 /// before anything was measured.
-pub fn perform(plan: &Plan, options: &run::Options) -> anyhow::Result<Option<(Summary, ExitCode)>> {
+pub fn perform(plan: &Plan, options: &Options) -> anyhow::Result<Option<(Summary, ExitCode)>> {
     perform_with(plan, options, Selection::default())
 }
 
 fn perform_with(
     plan: &Plan,
-    options: &run::Options,
+    options: &Options,
     selection: Selection,
 ) -> anyhow::Result<Option<(Summary, ExitCode)>> {
     let ending = "interrupted: ending the trial and reporting; once more to end at once";
     let interrupt = Interrupt::install(move || say(ending))?;
-    let mut summary = match internal::run(plan, options, &interrupt) {
+    let mut summary = match quorate_laboratory::run(plan, options, &interrupt) {
         Err(error @ Error::Interrupted) => {
             say(format!("quorate: {error}"));
             return Ok(None);

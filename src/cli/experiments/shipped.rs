@@ -1,8 +1,7 @@
 //! The experiments that are embedded in the binary, so that it needs no checkout.
 
 use anyhow::Context;
-use quorate_laboratory::internal::program;
-use quorate_laboratory::parse::Source;
+use quorate_laboratory::{Source, program};
 use std::path::Path;
 
 macro_rules! embed {

@@ -5,7 +5,7 @@ use anyhow::Context;
 use bytes::Bytes;
 use quorate_api::ttl;
 use quorate_client::NewValue;
-use quorate_schema::internal::read_at_most;
+use quorate_schema::read_at_most;
 use std::fs::File;
 use std::path::PathBuf;
 use std::process::ExitCode;

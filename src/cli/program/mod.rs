@@ -3,7 +3,7 @@
 pub mod breaches;
 pub mod python;
 
-use quorate_laboratory::run::provenance::Build;
+use quorate_laboratory::Build;
 
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("QUORATE_COMMIT"), ")");
 
@@ -16,7 +16,7 @@ pub const BUILD: Build = Build {
 /// What to call this program in a command: the standard binary lacks the strategies of another
 /// crate.
 pub fn name() -> String {
-    let own = quorate_laboratory::internal::program::arguments().into_iter().next();
+    let own = quorate_laboratory::program::arguments().into_iter().next();
     let own = own.filter(|_| quorate_strategies::internal::has_outside());
     own.map_or("quorate".into(), |it| it.to_string_lossy().into_owned()) + &python::options()
 }

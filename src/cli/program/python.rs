@@ -4,9 +4,8 @@
 //! parsed. The files of a result are loaded through `consent`.
 
 use anyhow::Context;
-use quorate_laboratory::internal::python::{PythonFile, files, inherited, interpreter, load};
-use quorate_laboratory::internal::{PythonPaths, program};
-use quorate_laboratory::parse::Source;
+use quorate_laboratory::python::{PythonFile, files, inherited, interpreter, load};
+use quorate_laboratory::{PythonPaths, Source, program};
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;

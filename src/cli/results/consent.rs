@@ -5,8 +5,7 @@
 use crate::cli::output::say;
 use crate::cli::program::python;
 use anyhow::bail;
-use quorate_laboratory::internal::{Reach, reach};
-use quorate_laboratory::parse::Source;
+use quorate_laboratory::{Reach, Source, reach};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, clap::Args)]

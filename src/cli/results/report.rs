@@ -3,9 +3,7 @@
 use super::consent::{Consent, Use};
 use super::runs::{code, newest, saved_summary, show, width};
 use crate::cli::output::{print, say};
-use quorate_laboratory::error::SpecError;
-use quorate_laboratory::internal::{plan_experiment, read_experiment};
-use quorate_laboratory::parse::Source;
+use quorate_laboratory::{Source, SpecError, plan_experiment, read_experiment};
 use quorate_report::record::Design;
 use quorate_report::{self as report, Presentation, ReportError, Selection, Summary, read};
 use std::path::{Path, PathBuf};

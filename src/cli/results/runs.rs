@@ -1,7 +1,7 @@
 //! Finds a saved run, shows its result, and says with which code its command exits.
 
 use crate::cli::output::{FAILED, print, text};
-use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
+use quorate_laboratory::ENDED_BY_SIGINT;
 use quorate_report::Summary;
 use quorate_report::listing::{self, Listed};
 use quorate_report::verdict::Outcome;

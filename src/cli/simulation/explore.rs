@@ -265,7 +265,7 @@ fn show_violation(page: &Page, shrunk: Option<&Story>) {
 fn conclude(search: &Search, violations: usize) -> anyhow::Result<ExitCode> {
     let mut is_sound = violations == 0;
     for resolver in search.outside_resolvers().iter().filter(|_| violations == 0) {
-        let failure = match quorate_laboratory::internal::check_laws(resolver)? {
+        let failure = match quorate_laboratory::check_laws(resolver)? {
             Ok(report) if report.is_safe() => continue,
             Ok(report) => report.to_string(),
             Err(crash) => format!("The conflict strategy `{}` {crash}.\n", resolver.label()),

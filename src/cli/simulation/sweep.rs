@@ -109,10 +109,9 @@ pub fn run(
     };
     if args.machines.are_given() {
         // An agent has its own copies of the Python files.
-        let (_, line) =
-            python::split(quorate_laboratory::internal::program::arguments(), |_| false);
+        let (_, line) = python::split(quorate_laboratory::program::arguments(), |_| false);
         let line = Vec::from_iter(line.iter().map(|it| it.to_string_lossy()));
-        quorate_laboratory::hosts::sweep(
+        quorate_laboratory::sweep(
             (&args.machines.hosts, args.machines.launcher.as_deref()),
             &BUILD,
             (count, |index| json!([line, batch(index)])),

@@ -192,7 +192,7 @@ impl Args {
             .and_then(|()| fs::write(&file, config))
             .with_context(|| format!("cannot write {}", file.display()))?;
         let log = file.with_extension("log");
-        let mut command = quorate_laboratory::internal::program::named_command()?;
+        let mut command = quorate_laboratory::program::named_command()?;
         command.arg("serve").arg("--config").arg(file);
         command.args((!log.exists()).then_some("--new-cluster"));
         command.arg(format!("--die-with-parent={}", std::process::id()));

@@ -6,7 +6,7 @@ mod overrides;
 use crate::cli::output::{print, print_json, say, sentence};
 use overrides::{Flags, Variables};
 use quorate_config::{Address, NodeConfig, Override, Sources};
-use quorate_laboratory::internal::program;
+use quorate_laboratory::program;
 use quorate_server::{Security, StartOptions, UnderTest};
 use rustix::process::{Pid, getppid};
 use std::env;

@@ -2,7 +2,7 @@
 
 use crate::cli::output::{FAILED, print, print_json};
 use anyhow::{anyhow, bail};
-use quorate_laboratory::internal::{check_laws, check_laws_here};
+use quorate_laboratory::{check_laws, check_laws_here};
 use quorate_laws::Report;
 use quorate_strategies::internal::{AnyChoice, FAMILIES};
 use serde_json::{Value, json};

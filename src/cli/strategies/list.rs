@@ -3,7 +3,7 @@
 use crate::cli::output::text::{width, wrap};
 use crate::cli::output::{print, print_json};
 use quorate_config::Engines;
-use quorate_laboratory::target::Targets;
+use quorate_laboratory::Targets;
 use quorate_schema::{Field, fields, unknown};
 use quorate_strategies::{
     Compaction, Conflict, Detection, Family, Handoff, Partitioning, Repair, Retry, Selection,

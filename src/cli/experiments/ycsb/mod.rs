@@ -10,11 +10,9 @@ use crate::cli::program::BUILD;
 use crate::cli::results::runs;
 use anyhow::Context;
 use clap::{CommandFactory, Parser};
-use quorate_laboratory::internal::{Plan, check_capacity, plan_experiment, read_experiment};
-use quorate_laboratory::parse::Source;
-use quorate_laboratory::run;
-use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
-use quorate_laboratory::spec::Phases;
+use quorate_laboratory::{
+    ENDED_BY_SIGINT, Phases, Plan, Source, check_capacity, plan_experiment, read_experiment,
+};
 use quorate_schema::text::excerpt;
 use quorate_workloads::{Properties, Workload, WorkloadError};
 use serde_json::{Value, json};
@@ -238,7 +236,12 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
     say(format!("seed {0}; `--seed {0}` draws these requests again", plan.spec.seed));
-    let options = run::Options { out: options.out, keep_data: false, resume: None, build: BUILD };
+    let options = quorate_laboratory::Options {
+        out: options.out,
+        keep_data: false,
+        resume: None,
+        build: BUILD,
+    };
     let Some((summary, code)) = perform(&plan, &options)? else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));
     };
