@@ -54,9 +54,6 @@ const CRATES: &[Crate] = &[
     },
 ];
 
-/// The module of released paths. It alone may give methods to the types of other layers.
-const RELEASED: &str = "released";
-
 /// Files, sockets, processes, threads, the environment, clocks and the terminal.
 const IO: &[&str] = &[
     "std::env",
@@ -133,7 +130,7 @@ impl Crate {
             passed.retain(|it| !it.is_empty());
             if let Target::Own(home) = target {
                 let is_foreign = mention.gets_methods && self.layer(&home) != Some(own);
-                if is_foreign && self.order[own] != RELEASED {
+                if is_foreign {
                     all.push(format!("{place}: adds methods to a type of `{}`", home.join("::")));
                 }
                 passed.push(home);
@@ -205,17 +202,17 @@ fn each_layer_uses_only_earlier_ones() {
 
 /// The problems of a sound crate with more code in one file.
 fn planted(file: &str, code: &str) -> Vec<String> {
-    let order = &["low", "pure", "high::inner", "high", RELEASED];
+    let order = &["low", "pure", "high::inner", "high", "exports"];
     let files = [
         (
             "lib.rs",
-            "mod low; mod pure; mod high; mod released; pub use high::Top; pub use released::*;",
+            "mod low; mod pure; mod high; mod exports; pub use high::Top; pub use exports::*;",
         ),
         ("low.rs", "pub struct Base; pub mod disk { pub fn read() { std::fs::read(0); } }"),
         ("pure/mod.rs", "mod deep; use crate::low::Base;"),
         ("pure/deep.rs", "use super::*; fn f(_: super::super::low::Base) {}"),
         ("high.rs", "pub mod inner {} pub struct Top; pub use crate::low::Base;"),
-        ("released.rs", "pub mod old { pub use crate::low::Base; } impl crate::Top {}"),
+        ("exports.rs", "pub mod old { pub use crate::low::Base; }"),
     ];
     let mut files = BTreeMap::from(files.map(|(name, text)| (name.to_string(), text.to_string())));
     files.get_mut(file).unwrap().push_str(code);
@@ -241,8 +238,8 @@ fn an_upward_import_is_found_however_it_is_written() {
         let expected = "pure/deep.rs:1: `pure` uses the later `high`";
         assert_eq!(planted("pure/deep.rs", code), [expected], "{code}");
     }
-    let released = planted("high.rs", "use crate::old::Base as Old;");
-    assert_eq!(released, ["high.rs:1: `high` uses the later `released`"]);
+    let exports = planted("high.rs", "use crate::old::Base as Old;");
+    assert_eq!(exports, ["high.rs:1: `high` uses the later `exports`"]);
     let methods = planted("high.rs", "impl Base {}");
     assert_eq!(methods, ["high.rs:1: adds methods to a type of `low`"]);
 }
