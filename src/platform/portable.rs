@@ -1,14 +1,12 @@
 //! The fallbacks for Unix systems other than Linux. `linux/` documents each function.
 
 use crate::{CpuCounters, ProcessEntry, ProcessUsage, read_clock};
-use rustix::process::Pid;
 use rustix::time::ClockId;
 use socket2::{Domain, Socket, Type};
 use std::fs::File;
 use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::net::SocketAddr;
-use std::os::fd::OwnedFd;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -94,10 +92,6 @@ pub fn die_with_parent() -> io::Result<()> {
     shell.args(["-c", WATCHDOG, "quorate-watchdog"]).args(ids.map(|id| id.to_string()));
     shell.env("PATH", "/bin:/usr/bin");
     shell.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().map(drop)
-}
-
-pub fn process_descriptor(_pid: Pid) -> Option<OwnedFd> {
-    None
 }
 
 pub fn process_usage(_pid: u32, _with_children: bool) -> Option<ProcessUsage> {

@@ -3,10 +3,9 @@
 use crate::{ProcessEntry, ProcessUsage};
 use procfs::net::TcpState;
 use procfs::process::{ClearRefs, FDTarget, Process, all_processes};
-use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, set_parent_process_death_signal};
+use rustix::process::{Signal, set_parent_process_death_signal};
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::os::fd::OwnedFd;
 use std::path::PathBuf;
 
 /// The running program, even if its file has been replaced since.
@@ -17,11 +16,6 @@ pub fn this_program() -> PathBuf {
 /// Has this process killed when the thread that started it exits. The request survives `exec`.
 pub fn die_with_parent() -> io::Result<()> {
     Ok(set_parent_process_death_signal(Some(Signal::KILL))?)
-}
-
-/// A pidfd of the process.
-pub fn process_descriptor(pid: Pid) -> Option<OwnedFd> {
-    pidfd_open(pid, PidfdFlags::empty()).ok()
 }
 
 fn process(pid: u32) -> Option<Process> {
