@@ -20,6 +20,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 use std::time::{SystemTime, UNIX_EPOCH};
 use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
 
 const MACHINE: &str = "the machine";
 
@@ -132,7 +133,7 @@ fn hash(program: &Path) -> String {
 fn utc(time: SystemTime) -> String {
     let seconds = time.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
     let Ok(at) = OffsetDateTime::from_unix_timestamp(seconds as i64) else { return unknown() };
-    format!("{}T{:02}:{:02}:{:02}Z", at.date(), at.hour(), at.minute(), at.second())
+    at.format(&Rfc3339).unwrap_or_else(|_| unknown())
 }
 
 #[cfg(test)]
