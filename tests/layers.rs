@@ -16,6 +16,45 @@ struct Crate {
 }
 
 const CRATES: &[Crate] = &[
+    Crate {
+        folder: "src/admin",
+        order: &[
+            "error",
+            "observer",
+            "cluster",
+            "maintenance",
+            "transfer",
+            "fencing",
+            "recovery",
+            "archive",
+            "backup",
+            "restore",
+            "lines",
+            "import",
+            "export",
+        ],
+        pure: &[],
+    },
+    Crate {
+        folder: "src/cli",
+        order: &[
+            "output",
+            "arguments",
+            "program",
+            "keys",
+            "store",
+            "transfer",
+            "cluster",
+            "engine",
+            "strategies",
+            "simulation",
+            "results",
+            "experiments",
+            "help",
+            "commands",
+        ],
+        pure: &[],
+    },
     Crate { folder: "src/config", order: &["address", "engine", "cluster", "node"], pure: &[] },
     Crate {
         folder: "src/laboratory",
