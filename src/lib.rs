@@ -16,16 +16,15 @@
 //! processes only from a program whose `main` calls [`main`].
 
 pub mod cli;
-mod facade;
 #[doc(hidden)]
 pub mod internal;
 
 pub use bytes::Bytes;
-pub use facade::sim;
 pub use quorate_api as message;
 pub use quorate_api::{atomic, factor, keyspace, token, ttl};
 pub use quorate_checks as checker;
 pub use quorate_client as client;
+pub use quorate_compaction_model as amplification;
 pub use quorate_config as config;
 pub use quorate_engine as engine;
 pub use quorate_laboratory as experiment;
@@ -35,7 +34,7 @@ pub use quorate_report as report;
 pub use quorate_schema as schema;
 pub use quorate_security as security;
 pub use quorate_server as server;
-pub use quorate_simulator::compaction_model as amplification;
+pub use quorate_simulator as sim;
 pub use quorate_strategies as strategies;
 pub use quorate_strategies::Registry;
 pub use quorate_wire as wire;

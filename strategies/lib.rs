@@ -29,7 +29,6 @@
 mod any;
 pub mod compaction;
 pub mod conflict;
-mod deprecated;
 pub mod detection;
 mod guard;
 pub mod handoff;
@@ -47,8 +46,6 @@ mod types;
 
 pub use compaction::Compaction;
 pub use conflict::Conflict;
-#[allow(deprecated)]
-pub use deprecated::{Parameter, defaults, nearest};
 pub use detection::Detection;
 pub use handoff::Handoff;
 pub use installed::Registry;

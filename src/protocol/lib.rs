@@ -73,7 +73,6 @@
 mod cluster;
 mod context;
 mod coordinator;
-mod deprecated;
 mod epochs;
 mod health;
 #[doc(hidden)]

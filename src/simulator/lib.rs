@@ -34,9 +34,7 @@
 //! * Each host has one node. A member has a rack only once an order has given it one.
 
 mod clock;
-pub mod compaction_model;
 mod config;
-mod deprecated;
 mod disk;
 mod event_queue;
 pub mod explore;

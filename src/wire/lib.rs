@@ -27,7 +27,6 @@ mod bounded;
 mod codec;
 pub mod connect;
 mod convert;
-mod deprecated;
 pub mod frame;
 #[allow(clippy::all, missing_docs)]
 #[rustfmt::skip]

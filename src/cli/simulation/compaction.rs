@@ -4,12 +4,12 @@ use crate::cli::output::text::{TextTable, width, wrap};
 use crate::cli::output::{print, print_json, say};
 use crate::cli::program::breaches;
 use anyhow::Context;
-use quorate_report::plot::amplification_data::{Line, Point, draw, write_csv};
-use quorate_schema::yaml;
-use quorate_simulator::compaction_model::{
-    self, Distribution, MEMTABLE_OVERHEAD_BYTES, Machine, Outcome, Reads, Sample, Workload,
+use quorate_compaction_model::{
+    Distribution, MEMTABLE_OVERHEAD_BYTES, Machine, Outcome, Reads, Sample, Workload,
     table_overhead_bytes,
 };
+use quorate_report::plot::amplification_data::{Line, Point, draw, write_csv};
+use quorate_schema::yaml;
 use quorate_strategies::{Choice, Compaction, Family};
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -115,7 +115,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     }?;
     let began = std::time::Instant::now();
     let one = |choice: &Choice<Compaction>| {
-        compaction_model::run(&load, machine, &*choice.build(), SAMPLES, args.seed)
+        quorate_compaction_model::run(&load, machine, &*choice.build(), SAMPLES, args.seed)
             .map_err(|what| anyhow::anyhow!("{}: {what}", label(choice)))
     };
     let outcomes: Vec<Outcome> = strategies.par_iter().map(one).collect::<anyhow::Result<_>>()?;
@@ -500,7 +500,8 @@ mod tests {
         let load = args.workload().unwrap();
         let document = || {
             let picker = args.strategies[0].build();
-            let outcome = compaction_model::run(&load, args.machine(), &*picker, 10, args.seed);
+            let outcome =
+                quorate_compaction_model::run(&load, args.machine(), &*picker, 10, args.seed);
             document(&load, &args, &args.strategies, &[outcome.unwrap()])
         };
         let found = document();

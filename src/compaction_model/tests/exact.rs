@@ -1,7 +1,7 @@
 //! The same engine on real sets of keys, merged key by key: slow, and right.
 
-use crate::compaction_model::run::Machine;
-use crate::compaction_model::workload::{Distribution, Workload};
+use crate::run::Machine;
+use crate::workload::{Distribution, Workload};
 use bytes::Bytes;
 use quorate_strategies::compaction::{Job, Picker, TableMeta, View};
 use rand::seq::SliceRandom;

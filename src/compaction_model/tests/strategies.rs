@@ -1,7 +1,7 @@
 //! What each strategy costs, against the literature and against the others.
 
 use super::{MACHINE, choice, workload};
-use crate::compaction_model::{Workload, run};
+use crate::{Workload, run};
 use serde_json::{Value, json};
 
 #[derive(Clone, Copy, Debug)]

@@ -1,9 +1,7 @@
 //! The model against the LSM engine, which writes the same load.
 
 use super::{choice, exact};
-use crate::compaction_model::{
-    Distribution, MEMTABLE_OVERHEAD_BYTES, Machine, Workload, run, table_overhead_bytes,
-};
+use crate::{Distribution, MEMTABLE_OVERHEAD_BYTES, Machine, Workload, run, table_overhead_bytes};
 use bytes::Bytes;
 use quorate_config::{LsmConfig, SyncPolicy};
 use quorate_engine::disk::Simulated;
