@@ -22,25 +22,21 @@
 //! * A strategy uses no sockets, threads, clocks or disks, and no randomness without a seed. It
 //!   gets the time and all data as arguments. So it behaves the same in a unit test, in the
 //!   simulator and in a real process.
-//! * Strategies of other crates run inside a guard, which names the strategy and the method if a
-//!   call breaks its contract, panics or does not return.
+//! * Strategies of other crates run inside a [`guard`], which names the strategy and the method if
+//!   a call breaks its contract or panics. `quorate-watchdog` notices one that does not return.
 //! * A [`Choice`] is always valid. The name and the settings are checked when the YAML is read.
 
-mod any;
 pub mod compaction;
 pub mod conflict;
 pub mod detection;
-mod guard;
+pub mod guard;
 pub mod handoff;
-mod installed;
 mod key_hash;
-mod metric;
-mod names;
+pub mod metric;
 pub mod partitioning;
-mod registry;
+pub mod registry;
 pub mod repair;
 pub mod retry;
-mod scope;
 pub mod selection;
 mod types;
 
@@ -48,29 +44,11 @@ pub use compaction::Compaction;
 pub use conflict::Conflict;
 pub use detection::Detection;
 pub use handoff::Handoff;
-pub use installed::Registry;
 pub use key_hash::{KeyHash, KeyHasher};
 pub use metric::Metric;
 pub use partitioning::Partitioning;
-pub use registry::{Choice, Entry, Family, Invalid, Settings, read};
+pub use registry::{Choice, Entry, Family, Invalid, Registry, Settings, read};
 pub use repair::Repair;
 pub use retry::Retry;
 pub use selection::Selection;
 pub use types::{Member, NodeId, Token, Topology};
-
-/// What the other crates of this workspace use. It is not part of the public API.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::any::{AnyChoice, FAMILIES, has_outside, is_outside, lacking, read_written};
-    pub use crate::conflict::folding::Folding;
-    pub use crate::guard::{
-        Apart, Breach, BreachKind, Raised, TIMEOUT_VARIABLE, Tap, Tapped, apart, caught, hanging,
-        is_waiting, timeout,
-    };
-    pub use crate::installed::{is_added, is_fixed, origin};
-    pub use crate::metric::{PYTHON_TIME, Tally};
-    pub use crate::names::{marked, unmarked, written_name};
-    pub use crate::partitioning::transition::oversize;
-    pub use crate::registry::{SNAKE_CASE, guarded, invalid, is_snake_case};
-    pub use crate::scope::{Scope, on_breach};
-}

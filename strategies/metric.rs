@@ -1,6 +1,6 @@
 //! Numbers that a strategy reports about itself.
 
-use crate::scope;
+use crate::guard::scope;
 
 /// A counter or a gauge of a strategy.
 ///
@@ -93,7 +93,7 @@ pub struct Tally {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scope::Scope;
+    use crate::guard::scope::Scope;
 
     const CALLS: Metric = Metric::counter("calls", "Calls");
     const LEVEL: Metric = Metric::gauge("level", "A level");

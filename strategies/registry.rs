@@ -8,8 +8,16 @@
 //! Each strategy reads its settings into a struct. The names, descriptions, limits and defaults of
 //! the settings come from the schema of this struct.
 
+mod any;
+pub(crate) mod installed;
+pub(crate) mod names;
+
+pub use any::{AnyChoice, FAMILIES, has_outside, is_outside, lacking, read_written};
+pub use installed::{Registry, is_added, is_fixed, origin};
+pub use names::{marked, unmarked, written_name};
+
 use crate::guard::{self, Method, Suspect};
-use crate::installed::displaced;
+use installed::displaced;
 use quorate_schema::{OutOfRange, check_value, fields, unknown};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, MapAccess, Visitor};
@@ -178,7 +186,7 @@ impl<F: Family> Choice<F> {
             let field = &schema.as_value()["properties"][name];
             field["x-omit-default"] != true || field["default"] != *value
         });
-        let is_guarded = crate::installed::is_added(F::NAME, entry.name);
+        let is_guarded = installed::is_added(F::NAME, entry.name);
         let choice = Choice { entry, settings, is_guarded };
         choice.try_build().map_err(|breach| Invalid(breach.to_string()))?.map(|_| choice)
     }
@@ -221,11 +229,11 @@ fn names<F: Family>() -> Vec<&'static str> {
 
 fn find<F: Family>(name: &str) -> Result<&'static Entry<F::Strategy>, Invalid> {
     // A program may parse what a node has written.
-    let is_meant = |own: &str| own == name || crate::names::written_name::<F>(own) == name;
-    let plain = crate::names::plain(name);
+    let is_meant = |own: &str| own == name || names::written_name::<F>(own) == name;
+    let plain = names::plain(name);
     let found = F::entries().iter().find(|entry| entry.name == plain && is_meant(entry.name));
     found.or_else(|| displaced::<F>().find(|entry| entry.name == name)).ok_or_else(|| {
-        let is_open = crate::any::FAMILIES.contains(&F::NAME);
+        let is_open = any::FAMILIES.contains(&F::NAME);
         let hint = if is_open { "; any other needs a binary that was built with it" } else { "" };
         Invalid(unknown(F::KIND, name, &names::<F>()) + hint)
     })

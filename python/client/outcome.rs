@@ -13,7 +13,7 @@ use quorate_api::keyspace::Keyspace;
 use quorate_api::scan::Page;
 use quorate_client::ClientError;
 use quorate_strategies::conflict::{Answer, Shown};
-use quorate_strategies::internal::Breach;
+use quorate_strategies::guard::Breach;
 use quorate_strategies::{Family, Partitioning};
 use std::panic::AssertUnwindSafe;
 

@@ -5,7 +5,8 @@ use crate::threads;
 use pyo3::prelude::*;
 use pyo3::types::{PyDict, PyTuple};
 use quorate_strategies::Metric;
-use quorate_strategies::internal::{PYTHON_TIME, Raised, Scope};
+use quorate_strategies::guard::{Raised, Scope};
+use quorate_strategies::metric::PYTHON_TIME;
 use std::time::Instant;
 
 pub const LOADER: &str = "quorate.strategies._loader";

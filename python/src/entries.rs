@@ -11,11 +11,13 @@ use quorate_laboratory::python::PythonFile;
 use quorate_strategies::compaction::{JOB_METRICS, Picker};
 use quorate_strategies::conflict::Resolver;
 use quorate_strategies::detection::Detector;
-use quorate_strategies::internal::{PYTHON_TIME, has_outside, invalid, is_fixed, timeout};
+use quorate_strategies::metric::PYTHON_TIME;
 use quorate_strategies::partitioning::Partitioner;
+use quorate_strategies::registry::{has_outside, invalid, is_fixed};
 use quorate_strategies::retry::Retrier;
 use quorate_strategies::selection::Selector;
 use quorate_strategies::{Entry, Invalid, Metric, Registry, Settings};
+use quorate_watchdog::timeout;
 use schemars::Schema;
 use std::sync::OnceLock;
 
@@ -163,5 +165,6 @@ pub fn install(files: &[PythonFile]) -> Result<(), String> {
     let classes = described.into_iter().map(Class::new).collect::<Result<_, _>>()?;
     CLASSES.set(classes).map_err(|_| "this process has loaded its Python files already")?;
     threads::interrupt_after(timeout()?, exception).map_err(|it| it.to_string())?;
+    quorate_watchdog::start();
     (0..count).fold(Registry::new(), add).install().map_err(|it| it.to_string())
 }

@@ -19,7 +19,7 @@ use crate::placement::{PlacementState, REBALANCING};
 use crate::rebalance::Plan;
 use crate::recovery::{RECOVERY, Recovery};
 use crate::trace::{Trace, Tracing};
-use quorate_strategies::internal::{read_written, written_name};
+use quorate_strategies::registry::{read_written, written_name};
 use quorate_strategies::{Choice, Conflict, NodeId, Partitioning};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::{Value, json};

@@ -2,8 +2,11 @@
 
 use crate::factor::Factor;
 use base64::prelude::{BASE64_STANDARD, Engine};
-use quorate_strategies::internal::{caught, is_outside, oversize};
-use quorate_strategies::partitioning::{Partitioner, Placement, Transition, Usage, hash, place};
+use quorate_strategies::guard::caught;
+use quorate_strategies::partitioning::{
+    Partitioner, Placement, Transition, Usage, hash, oversize, place,
+};
+use quorate_strategies::registry::is_outside;
 use quorate_strategies::{Choice, Partitioning, Topology};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

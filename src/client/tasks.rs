@@ -10,7 +10,7 @@ use quorate_api::cluster::{Agreement, Hello};
 use quorate_api::order::Order;
 use quorate_security::Connector;
 use quorate_strategies::NodeId;
-use quorate_strategies::internal::lacking;
+use quorate_strategies::registry::lacking;
 use quorate_wire::frame::{Frame, Frames, Kind};
 use quorate_wire::internal::Question;
 use quorate_wire::{Ask, StatusReply, Told};

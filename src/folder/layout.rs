@@ -12,8 +12,9 @@
 use quorate_api::cluster::SharedSettings;
 use quorate_config::NodeConfig;
 use quorate_protocol::Settings;
-use quorate_strategies::internal::{apart, is_outside};
+use quorate_strategies::registry::is_outside;
 use quorate_strategies::{Member, Topology};
+use quorate_watchdog::apart;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64;

@@ -10,7 +10,7 @@ use proptest::prelude::*;
 use proptest::sample::Index;
 use quorate_strategies::Choice;
 use quorate_strategies::compaction::*;
-use quorate_strategies::internal::Scope;
+use quorate_strategies::guard::Scope;
 
 pub(crate) const LAWS: &[Law<Compaction>] = laws![
     Safety jobs_keep_the_newest_entry_first,

@@ -3,8 +3,9 @@
 use crate::property::{attempt, ensure, of_breach};
 use crate::report::{Checked, Failure, Kind, Outcome, Report};
 use crate::{compaction, conflict, detection, handoff, partitioning, repair, retry, selection};
-use quorate_strategies::internal::{AnyChoice, Apart, apart, guarded};
+use quorate_strategies::registry::{AnyChoice, guarded};
 use quorate_strategies::{Choice, Family};
+use quorate_watchdog::{Apart, apart};
 use std::collections::BTreeSet;
 
 pub(crate) struct Law<F: Family> {

@@ -41,7 +41,7 @@ mod tests;
 pub use law::{Elsewhere, check_any, names, transcript};
 pub use report::{Checked, Failure, Kind, Outcome, Report};
 
-use quorate_strategies::internal::AnyChoice;
+use quorate_strategies::registry::AnyChoice;
 use quorate_strategies::{
     Choice, Compaction, Conflict, Detection, Family, Handoff, Partitioning, Repair, Retry,
     Selection,

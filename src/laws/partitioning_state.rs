@@ -134,7 +134,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use quorate_strategies::Family;
-    use quorate_strategies::internal::guarded;
+    use quorate_strategies::registry::guarded;
 
     /// A client may hold a state with other members than it was made for.
     #[test]

@@ -6,7 +6,7 @@
 use crate::report::Failure;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
-use quorate_strategies::internal::{Breach, Scope};
+use quorate_strategies::guard::{Breach, Scope};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 /// The most smaller inputs that are tried.

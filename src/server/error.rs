@@ -5,7 +5,7 @@ use quorate_engine::EngineError;
 use quorate_folder::FolderError;
 use quorate_protocol::BadSettings;
 use quorate_security::SecurityError;
-use quorate_strategies::internal::Breach;
+use quorate_strategies::guard::Breach;
 use std::io;
 
 #[derive(Debug, thiserror::Error)]

@@ -29,7 +29,7 @@
 
 mod crdt;
 mod dots;
-pub(crate) mod folding;
+mod folding;
 mod lww;
 mod merging;
 mod record;
@@ -37,6 +37,7 @@ mod rollback;
 mod vector_clock;
 
 pub use crdt::set::{SET_CONTENT_TYPE, SetChange};
+pub use folding::Folding;
 pub use merging::Merging;
 pub use record::{Malformed, Payload, Record, Sibling, Version};
 pub use rollback::{Impossible, Rollback, roll_back, shows_the_same, supersede};
@@ -228,7 +229,7 @@ pub trait Resolver: Send + Sync {
 
     /// Takes the place of [`Self::pruned`].
     #[doc(hidden)]
-    fn folding(&self) -> Option<&dyn crate::internal::Folding> {
+    fn folding(&self) -> Option<&dyn Folding> {
         None
     }
 

@@ -3,8 +3,9 @@
 use super::tap::{self, Tapped};
 use super::{Breach, BreachKind, Method, Suspect, monitor};
 use crate::compaction::{Job, Picker, View};
-use crate::conflict::folding::Folding;
-use crate::conflict::{Answer, Attempt, Change, Issued, Record, Refusal, Resolver, Shown, Stamp};
+use crate::conflict::{
+    Answer, Attempt, Change, Folding, Issued, Record, Refusal, Resolver, Shown, Stamp,
+};
 use crate::detection::{Detector, Monitor, Verdict};
 use crate::handoff::{HintKeeper, Kept};
 use crate::partitioning::transition::oversize;

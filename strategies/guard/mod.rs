@@ -1,7 +1,9 @@
 //! Watches the calls of strategies from other crates.
 //!
-//! [`crate::Choice::build`] wraps such a strategy in a guard, which notices three kinds of
+//! [`crate::Choice::build`] wraps such a strategy in a guard. There are three kinds of
 //! [`Breach`]: a result that the trait does not allow, a panic, and a call that does not return.
+//! The last takes a clock and a thread, so the shell looks for it among the [`running_calls`].
+//!
 //! Each is counted in the current [`Scope`]. Where a safe result can stand in, the caller gets that
 //! one. Otherwise the call unwinds with the breach as its payload, and [`caught`] can stop it.
 //!
@@ -13,19 +15,20 @@ macro_rules! method {
     };
 }
 
+mod calls;
 mod families;
 mod monitor;
+pub(crate) mod scope;
 mod tap;
 #[cfg(test)]
 mod tests;
-mod watchdog;
 
+pub use calls::{Call, running_calls};
 pub(crate) use families::wrap;
+pub use scope::{Scope, on_breach};
 pub use tap::{Tap, Tapped};
-pub(crate) use watchdog::note_scope;
-pub use watchdog::{Apart, TIMEOUT_VARIABLE, apart, hanging, is_waiting, timeout};
 
-use crate::scope::{Scope, lock};
+use scope::lock;
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::cell::Cell;
@@ -161,10 +164,7 @@ thread_local! {
 impl Suspect {
     pub(crate) fn new(family: &'static str, name: &'static str) -> Suspect {
         static SET_UP: Once = Once::new();
-        SET_UP.call_once(|| {
-            quiet_panics();
-            watchdog::start();
-        });
+        SET_UP.call_once(quiet_panics);
         let mut all = lock(&SUSPECTS);
         let place = all.iter().position(|it| *it == (family, name)).unwrap_or_else(|| {
             all.push((family, name));
@@ -189,9 +189,9 @@ impl Suspect {
 
     #[inline]
     pub(crate) fn try_call<T>(self, method: Method, call: impl FnOnce() -> T) -> Result<T, Breach> {
-        let outer = watchdog::begin(self, method);
+        let outer = calls::begin(self, method);
         let result = catch_unwind(AssertUnwindSafe(call));
-        watchdog::end(outer);
+        calls::end(outer);
         result.map_err(|payload| self.accuse_of_panic(method, &*payload))
     }
 
@@ -225,7 +225,7 @@ fn quiet_panics() {
     let print = panic::take_hook();
     let wants_backtrace = std::env::var_os("RUST_BACKTRACE").is_some_and(|it| it != "0");
     panic::set_hook(Box::new(move |info| {
-        let is_guarded = watchdog::is_in_call();
+        let is_guarded = calls::is_in_call();
         if is_guarded {
             PANIC_PLACE.set(info.location().map(|it| format!("{}:{}", it.file(), it.line())));
         }

@@ -4,7 +4,7 @@
 //! checker can compare states through [`crate::conflict::Resolver::merge`].
 
 use crate::conflict::{Answer, Change, Issued, Record};
-use crate::scope::lock;
+use crate::guard::scope::lock;
 use std::cell::RefCell;
 use std::sync::{Arc, Mutex, Weak};
 

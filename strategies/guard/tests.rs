@@ -3,8 +3,8 @@
 
 use super::*;
 use crate::compaction::{Compaction, Job, Picker, View};
-use crate::internal::guarded;
 use crate::partitioning::{Partitioner, Partitioning, Placement};
+use crate::registry::guarded;
 use crate::selection::{Candidate, Occasion, Selection, Selector};
 use crate::{Choice, Entry, Family, NodeId, Settings, Token, Topology};
 
@@ -86,10 +86,4 @@ fn the_panic_of_a_picker_is_no_job_and_names_its_line() {
         deed.starts_with("panicked in `pick`: 0 tables, at strategies/guard/tests.rs:"),
         "{deed}"
     );
-}
-
-#[test]
-#[should_panic(expected = "not of a strategy")]
-fn another_panic_is_not_blamed_on_a_strategy() {
-    apart(|| panic!("not of a strategy"));
 }

@@ -49,6 +49,7 @@ mod vnodes;
 pub use placement::{Move, Placement, Share, TokenRange};
 pub use racks::Racks;
 pub use splits::{RANGES_MAX, key_of_text, splits_of, text_of_key};
+pub use transition::oversize;
 pub use transition::{Load, STATE_BYTES_MAX, Transition, Usage, place};
 
 use crate::{Entry, Family, Metric, Registry, Token, Topology};

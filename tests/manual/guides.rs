@@ -2,7 +2,7 @@
 
 use super::code_blocks;
 use quorate::laws::{Kind, names};
-use quorate::strategies::internal::{AnyChoice, FAMILIES};
+use quorate::strategies::registry::{AnyChoice, FAMILIES};
 use std::fs::read_to_string;
 
 /// Without spaces, and without what tells a method with a default from its signature.

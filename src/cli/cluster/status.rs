@@ -11,7 +11,7 @@ use quorate_api::jobs::Progress;
 use quorate_client::{Client, ClientError, Descriptions, Options};
 use quorate_protocol::availability::Availability;
 use quorate_strategies::NodeId;
-use quorate_strategies::internal::unmarked;
+use quorate_strategies::registry::unmarked;
 use quorate_wire::{HotKey, MemberStatus, StatusReply};
 use serde_json::{Value, json};
 use std::process::ExitCode;

@@ -11,6 +11,7 @@ use std::process::ExitCode;
 pub fn watched(command: impl FnOnce() -> anyhow::Result<ExitCode>) -> anyhow::Result<ExitCode> {
     if has_outside() {
         timeout().map_err(anyhow::Error::msg)?;
+        quorate_watchdog::start();
     }
     on_breach(|scope, breach| {
         if breach.kind == BreachKind::Hang {

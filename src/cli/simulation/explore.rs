@@ -11,7 +11,7 @@ use quorate_simulator::explore::{
 };
 use quorate_simulator::internal::{Checks, Search, Stopped, Story, excuses, guided_by};
 use quorate_simulator::scenario::Statement;
-use quorate_strategies::internal::is_snake_case;
+use quorate_strategies::registry::is_snake_case;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 use std::time::{Duration, Instant, SystemTime};

@@ -4,7 +4,7 @@ use crate::cli::output::{FAILED, print, print_json};
 use anyhow::{anyhow, bail};
 use quorate_laboratory::{check_laws, check_laws_here};
 use quorate_laws::Report;
-use quorate_strategies::internal::{AnyChoice, FAMILIES};
+use quorate_strategies::registry::{AnyChoice, FAMILIES};
 use serde_json::{Value, json};
 use std::process::ExitCode;
 

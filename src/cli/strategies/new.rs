@@ -5,7 +5,7 @@ mod source;
 
 use crate::cli::output::print;
 use anyhow::{Context, anyhow, ensure};
-use quorate_strategies::internal::{AnyChoice, FAMILIES, SNAKE_CASE, is_snake_case};
+use quorate_strategies::registry::{AnyChoice, FAMILIES, SNAKE_CASE, is_snake_case};
 use source::Source;
 use std::fs;
 use std::path::{Path, PathBuf};

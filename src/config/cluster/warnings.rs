@@ -5,7 +5,7 @@ use quorate_api::guarantees::{self, Guarantees};
 use quorate_schema::OutOfRange;
 use quorate_strategies::Topology;
 use quorate_strategies::detection::Verdict;
-use quorate_strategies::internal::{apart, hanging};
+use quorate_watchdog::{apart, hanging};
 
 impl ClusterConfig {
     /// The doubtful settings of a valid cluster with `nodes` members.

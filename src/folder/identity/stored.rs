@@ -8,7 +8,7 @@ use crate::names::{BACKUP, FILE, NEWEST_FORMAT};
 use quorate_api::cluster::{Agreement, FEATURES};
 use quorate_platform::private;
 use quorate_protocol::topology::ClusterState;
-use quorate_strategies::internal::lacking;
+use quorate_strategies::registry::lacking;
 use quorate_strategies::{Member, NodeId};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -5,7 +5,8 @@ use crate::plan::strategies::metric_name;
 use crate::settings::spec::Backend;
 use quorate_report::record::Value;
 use quorate_strategies::Metric;
-use quorate_strategies::internal::{AnyChoice, PYTHON_TIME, Tally};
+use quorate_strategies::metric::{PYTHON_TIME, Tally};
+use quorate_strategies::registry::AnyChoice;
 use std::collections::BTreeMap;
 
 const PREFIX: &str = "quorate_strategy_";

@@ -95,7 +95,7 @@ pub fn load(all: Vec<PythonFile>) -> Result<(), String> {
             return Err(format!("two Python files are called {name}; allowed: different names"));
         }
     }
-    quorate_strategies::internal::timeout()?;
+    quorate_watchdog::timeout()?;
     (interpreter.install)(&all)?;
     FILES.get_or_init(|| all);
     Ok(())

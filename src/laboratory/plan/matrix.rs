@@ -40,7 +40,7 @@ pub fn plan_experiment(
     only: &[String],
 ) -> Result<(Plan, Vec<SpecError>), SpecError> {
     let mut notes = BTreeSet::new();
-    super::strategies::register_metrics(&quorate_strategies::internal::AnyChoice::all());
+    super::strategies::register_metrics(&quorate_strategies::registry::AnyChoice::all());
     let mut doubts = Doubts::of(&spec);
     validate::whole(source, &spec)?;
     matrix_size::check_product(source, &spec, only)?;

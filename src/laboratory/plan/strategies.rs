@@ -4,7 +4,7 @@ use super::Planned;
 use crate::settings::spec::Backend;
 use quorate_report::metric::{Definition, Direction, Scale, Unit, register};
 use quorate_strategies::Metric;
-use quorate_strategies::internal::{AnyChoice, has_outside};
+use quorate_strategies::registry::{AnyChoice, has_outside};
 
 impl Planned {
     /// Those of its clients, and those of its nodes if the experiment starts ours.

@@ -4,7 +4,7 @@
 use crate::common::error::Error;
 use crate::common::program;
 use quorate_laws::Report;
-use quorate_strategies::internal::AnyChoice;
+use quorate_strategies::registry::AnyChoice;
 use serde::de::DeserializeOwned;
 use std::os::unix::process::CommandExt;
 use std::process::Stdio;

@@ -71,7 +71,7 @@ fn run_trials(backends: &mut [Box<dyn Backend + '_>], record: &mut Record) -> Re
     while let Some(planned) = record.next_trial() {
         let own = taker(backends, planned);
         if backends[own].needs_quiet() {
-            if let Some(breach) = quorate_strategies::internal::hanging() {
+            if let Some(breach) = quorate_watchdog::hanging() {
                 let why = "and that call still uses a core, which would disturb the next trial";
                 return Err(Error::Report(format!("{breach}, {why}")));
             }

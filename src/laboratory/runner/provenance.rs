@@ -11,7 +11,7 @@ use crate::settings::spec::Backend;
 use quorate_report::record::{PROGRAM_HASH, Provenance, RunInfo, STRATEGY_CRATE};
 use quorate_report::store::hosts::Hardware;
 use quorate_strategies::NodeId;
-use quorate_strategies::internal::origin;
+use quorate_strategies::registry::origin;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;

@@ -129,9 +129,9 @@ fn a_message_beyond_the_limits_is_dropped_and_names_the_strategy() {
         (beacon!(Stranger), 0, "a message to n99; allowed: one of `peers`"),
         (beacon!(Flood), 1_000, "n2 1001 messages in a second; allowed: 1000"),
     ] {
-        let mut monitor = internal::guarded(&choice).build().monitor().unwrap();
+        let mut monitor = registry::guarded(&choice).build().monitor().unwrap();
         let mut context = Context::new(0, detection::Peer::new(NodeId(1), 1, true), &peers, 0);
-        let scope = internal::Scope::new();
+        let scope = guard::Scope::new();
         scope.enter(|| monitor.woken(&mut context));
         assert_eq!(context.into_sent().len(), passed);
         assert_eq!(

@@ -8,8 +8,9 @@
 use crate::cluster::routing::{Known, Routing};
 use crate::{Effect, Settings};
 use quorate_api::extension::{Extension, Intent};
-use quorate_strategies::internal::{caught, is_outside};
+use quorate_strategies::guard::caught;
 use quorate_strategies::partitioning::Placement;
+use quorate_strategies::registry::is_outside;
 use quorate_strategies::{Choice, Partitioning};
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -16,7 +16,7 @@ use quorate_api::placement::{PlacementState, REBALANCING};
 use quorate_api::rebalance::{
     Finding, Forecast, Measure, Measured, Plan, SAMPLES_MAX, Stage, WINDOW_MS_MAX,
 };
-use quorate_strategies::internal::caught;
+use quorate_strategies::guard::caught;
 use quorate_strategies::partitioning::{Load, Placement, Usage};
 use quorate_strategies::{NodeId, Token};
 use std::collections::BTreeMap;

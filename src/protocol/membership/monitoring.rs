@@ -14,7 +14,7 @@ use crate::Settings;
 use quorate_api::extension::{Content, Detector, Extension};
 use quorate_strategies::NodeId;
 use quorate_strategies::detection::{Context, Monitor, Peer, Verdict, WAKE_GAP_US};
-use quorate_strategies::internal::is_outside;
+use quorate_strategies::registry::is_outside;
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use xxhash_rust::xxh3::xxh3_64_with_seed;

@@ -54,8 +54,7 @@ use quorate_api::Failure;
 use quorate_api::cluster::{FOLDING, MAINTENANCE};
 use quorate_api::{KeyRequest, Message};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{LOGICAL_BITS, Record};
-use quorate_strategies::internal::Folding;
+use quorate_strategies::conflict::{Folding, LOGICAL_BITS, Record};
 
 impl Collection {
     /// A read has ended. Returns the next one for its key, if there must be another.

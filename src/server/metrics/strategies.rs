@@ -1,7 +1,7 @@
 //! The metrics that strategies record themselves, and the count of their breaches.
 
 use super::{ConstCounter, ConstGauge, Family, Registry};
-use quorate_strategies::internal::{Breach, Scope};
+use quorate_strategies::guard::{Breach, Scope};
 
 pub(super) fn register(registry: &mut Registry) {
     let scope = Scope::of_process();
@@ -16,7 +16,7 @@ pub(super) fn register(registry: &mut Registry) {
     let registry = registry.sub_registry_with_prefix("strategy");
     let mut tallies = scope.tallies();
     // Only the metrics that a strategy lists were checked when it was registered.
-    tallies.retain(|it| quorate_strategies::internal::is_snake_case(it.0.name));
+    tallies.retain(|it| quorate_strategies::registry::is_snake_case(it.0.name));
     for (metric, tally) in tallies {
         let name = metric.name;
         let about = metric.about.trim_end_matches('.').replace('\\', "\\\\").replace('\n', " ");

@@ -2,7 +2,9 @@
 //! log, in its status, and to the experiment that has started it.
 
 use quorate_config::NodeConfig;
-use quorate_strategies::internal::{AnyChoice, Breach, Scope, is_waiting, on_breach};
+use quorate_strategies::guard::{Breach, Scope, on_breach};
+use quorate_strategies::registry::AnyChoice;
+use quorate_watchdog::is_waiting;
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -59,6 +61,9 @@ pub fn keep_breaches_in(dir: &Path) -> std::io::Result<()> {
 
 /// Declares the metrics of a node's strategies, and reports each new breach at once.
 pub fn watch(config: &NodeConfig) {
+    if quorate_strategies::registry::has_outside() {
+        quorate_watchdog::start();
+    }
     on_breach(|_, breach| {
         tracing::error!("{breach}");
         write_file();

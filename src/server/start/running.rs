@@ -21,7 +21,7 @@ use quorate_config::{Found, NodeConfig};
 use quorate_folder::{ENGINE, Founder, Identity, checkpoint, origin};
 use quorate_protocol::BadSettings;
 use quorate_protocol::founding::LISTEN_US;
-use quorate_strategies::internal::caught;
+use quorate_strategies::guard::caught;
 use std::future::Future;
 use std::io;
 use std::sync::Arc;

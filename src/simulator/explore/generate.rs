@@ -28,7 +28,7 @@ use crate::random::{Purpose, stream};
 use crate::scenario::{InvalidSetting, Setup, Statement};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Change, Stamp};
-use quorate_strategies::internal::AnyChoice;
+use quorate_strategies::registry::AnyChoice;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::BTreeSet;

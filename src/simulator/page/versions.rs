@@ -12,7 +12,7 @@ use quorate_protocol::internal::ballots;
 use quorate_protocol::next_actor;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Record, Resolver, Sibling, Stamp};
-use quorate_strategies::internal::is_outside;
+use quorate_strategies::registry::is_outside;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Where versions and ballots have come from.

@@ -8,7 +8,7 @@ use quorate_api::Level;
 use quorate_config::{LsmConfig, SyncPolicy};
 use quorate_config::{ReadFanout, Strategies};
 use quorate_faults::Delay;
-use quorate_strategies::internal::{AnyChoice, is_added, marked};
+use quorate_strategies::registry::{AnyChoice, is_added, marked};
 use quorate_strategies::{Choice, Family};
 use serde_json::{Map, Value};
 use std::fmt;

@@ -34,7 +34,7 @@ mod tests;
 
 use super::super::{Answer, Change, Issued, Payload, Record, Sibling, Stamp, TOKEN_BYTES};
 use super::{NAME, Refusal, Resolver};
-use crate::internal::Folding;
+use crate::conflict::Folding;
 use bytes::Bytes;
 use folding::{FOLD_ABOVE, RECENT_ROWS};
 use state::{ROW_BYTES, Row, State, join};

@@ -139,7 +139,7 @@ impl Cluster {
         let tie = format!("--die-with-parent={}", host.agent.pid);
         let mut arguments = vec!["serve".into(), tie.into(), "--config".into(), file.into()];
         arguments.extend(self.fault_flag.clone());
-        if quorate_strategies::internal::has_outside() {
+        if quorate_strategies::registry::has_outside() {
             arguments.extend(["--breaches".into(), breach_folder(host, &self.dir).into()]);
         }
         // A restart leaves it out.

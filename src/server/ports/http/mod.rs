@@ -206,7 +206,7 @@ async fn when_open(State(node): State<Arc<NodeHandle>>, request: Request, next: 
 
 /// A strategy that hangs holds up its thread for good, and only a restart helps.
 async fn live() -> (StatusCode, String) {
-    probed(quorate_strategies::internal::hanging().map(|it| it.to_string()).as_deref(), "live")
+    probed(quorate_watchdog::hanging().map(|it| it.to_string()).as_deref(), "live")
 }
 
 async fn ready(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {

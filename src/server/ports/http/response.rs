@@ -133,7 +133,7 @@ pub fn status(
         "features": agreement.map(|it| it.features.clone()).unwrap_or_default(),
         "inactive_features": Value::from_iter(inactive),
         "replicas": status.replicas,
-        "partitioning": parsed(&quorate_strategies::internal::unmarked(&status.partitioning)),
+        "partitioning": parsed(&quorate_strategies::registry::unmarked(&status.partitioning)),
         "conflict": parsed(&status.conflict),
         "compaction": parsed(&status.compaction),
         "detection": parsed(&status.detection),

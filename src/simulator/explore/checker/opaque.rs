@@ -12,7 +12,7 @@ use crate::scenario::SentRequest;
 use bytes::Bytes;
 use quorate_api::Operation;
 use quorate_strategies::conflict::{Answer, Change, Payload, Record, Resolver, Stamp};
-use quorate_strategies::internal::{Tap, Tapped};
+use quorate_strategies::guard::{Tap, Tapped};
 
 /// The calls of guarded resolvers, each with a time by which it had happened.
 #[derive(Default)]

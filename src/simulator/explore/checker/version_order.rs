@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use quorate_strategies::conflict::{LOGICAL_BITS, Record};
-use quorate_strategies::internal::is_outside;
+use quorate_strategies::registry::is_outside;
 use quorate_strategies::{Choice, Conflict};
 
 /// The actor of the row into which a counter is folded. The next one holds its stages.

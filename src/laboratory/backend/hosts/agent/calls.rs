@@ -22,7 +22,7 @@ use crate::stores::cassandra::installation::Installation;
 use bytes::Bytes;
 use quorate_report::record::Interval;
 use quorate_security::Credentials;
-use quorate_strategies::internal::Breach;
+use quorate_strategies::guard::Breach;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;

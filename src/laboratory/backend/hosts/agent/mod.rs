@@ -38,7 +38,7 @@ use crate::common::interrupt::Interrupt;
 use crate::common::{program, python};
 use crate::settings::spec::Phases;
 use parking_lot::Mutex;
-use quorate_strategies::internal::Breach;
+use quorate_strategies::guard::Breach;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -3,7 +3,8 @@
 use super::Agent;
 use crate::analysis::strategy_metrics::Readings;
 use crate::common::error::Error;
-use quorate_strategies::internal::{Breach, Scope, timeout};
+use quorate_strategies::guard::{Breach, Scope};
+use quorate_watchdog::timeout;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};

@@ -1,6 +1,6 @@
 //! A choice of any family, for code that treats all families alike.
 
-use crate::installed::{self, Registry};
+use crate::registry::installed::{self, Registry};
 use crate::{Choice, Family, Metric};
 use serde_json::Value;
 use std::any::Any;
@@ -114,7 +114,7 @@ pub fn lacking(settings: &Value) -> Option<String> {
     fn lacks<F: Family>(settings: &Value) -> Option<String> {
         let choice = settings.get(F::NAME)?;
         let name = choice.as_str().or_else(|| Some(choice.as_object()?.keys().next()?))?;
-        crate::names::why_lacking::<F>(name)
+        crate::registry::names::why_lacking::<F>(name)
     }
     let own = lacks::<crate::Partitioning>(settings).or_else(|| lacks::<crate::Conflict>(settings));
     own.or_else(|| match settings {

@@ -1,5 +1,6 @@
 //! The strategies of this process: the built-in ones, and those that a program adds at startup.
 
+use super::names;
 use crate::compaction::{self, Picker};
 use crate::conflict::{self, Resolver};
 use crate::detection::{self, Detector};
@@ -8,7 +9,7 @@ use crate::partitioning::{self, Partitioner};
 use crate::repair::{self, Repairer};
 use crate::retry::{self, Retrier};
 use crate::selection::{self, Selector};
-use crate::{Entry, Family, Invalid, Metric, names};
+use crate::{Entry, Family, Invalid, Metric};
 use std::any::Any;
 use std::sync::OnceLock;
 

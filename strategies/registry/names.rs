@@ -6,7 +6,8 @@
 //! folder, joins a cluster or routes a request of the other. A built-in one that has lost its place
 //! is still there under that name.
 
-use crate::{Family, installed};
+use super::installed;
+use crate::Family;
 
 /// The built-in strategies of 0.3.0. These lists never change.
 const RELEASED: [(&str, &[&str]); 7] = [
@@ -24,7 +25,7 @@ const MARK: &str = "quorate.";
 /// Whether a built-in strategy of this name yields to another crate's. A default never does.
 pub(crate) fn yields<F: Family>(name: &str) -> bool {
     let is_released = RELEASED.iter().any(|it| it.0 == F::NAME && it.1.contains(&name));
-    crate::any::FAMILIES.contains(&F::NAME) && !is_released && name != F::DEFAULT
+    crate::registry::any::FAMILIES.contains(&F::NAME) && !is_released && name != F::DEFAULT
 }
 
 /// The name of one of this program's strategies in data folders and between nodes.
@@ -72,7 +73,7 @@ pub(crate) fn why_lacking<F: Family>(written: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::internal::AnyChoice;
+    use crate::registry::AnyChoice;
     use crate::{Conflict, Partitioning};
 
     #[test]

@@ -56,7 +56,8 @@ impl Scope {
         Scope(Arc::new(Contents { title, ..Contents::default() }))
     }
 
-    pub(crate) fn attended() -> Scope {
+    /// One whose owner looks for breaches itself, so that no listener is told.
+    pub fn attended() -> Scope {
         Scope(Arc::new(Contents { is_attended: true, ..Contents::default() }))
     }
 
@@ -83,11 +84,11 @@ impl Scope {
         struct Restore(Option<Scope>);
         impl Drop for Restore {
             fn drop(&mut self) {
-                crate::guard::note_scope(self.0.clone());
+                super::calls::note_scope(self.0.clone());
                 ENTERED.set(self.0.take());
             }
         }
-        crate::guard::note_scope(Some(self.clone()));
+        super::calls::note_scope(Some(self.clone()));
         let _restore = Restore(ENTERED.replace(Some(self.clone())));
         work()
     }
@@ -138,7 +139,7 @@ impl Scope {
         std::mem::take(&mut lock(&self.0.breaches))
     }
 
-    pub(crate) fn has_hang(&self) -> bool {
+    pub fn has_hang(&self) -> bool {
         lock(&self.0.breaches).iter().any(|it| it.kind == BreachKind::Hang)
     }
 }
