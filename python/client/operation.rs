@@ -9,7 +9,7 @@ use quorate_api::atomic::{Atomic, Status};
 use quorate_api::keyspace::Keyspace;
 use quorate_api::order::Order;
 use quorate_api::scan::Scan;
-use quorate_client::{CallOptions, Client, NewValue, internal};
+use quorate_client::{CallOptions, Client, NewValue};
 use quorate_strategies::conflict::{Answer, SetChange};
 use std::sync::Arc;
 
@@ -117,7 +117,7 @@ impl Operation {
             }
             Operation::Delete => Done::Context(client.delete(key, how).await?),
             Operation::Increment(by) => {
-                let (_, sum) = internal::increment(client, key, by, how).boxed().await?;
+                let (_, sum) = client.increment_and_get(key, by, how).boxed().await?;
                 Done::Number(sum.map(i128::from))
             }
             Operation::GetCounter => Done::Number(Some(number(&client.get(key, how).await?)?)),

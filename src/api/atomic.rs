@@ -43,7 +43,7 @@ impl Atomic {
     pub fn operands(&self) -> [&[u8]; 2] {
         let update: &[u8] = match &self.update {
             Update::Put { value, .. } | Update::Append(value) | Update::AddFloat(value) => value,
-            Update::Add(_) | Update::Increment(_) => &[],
+            Update::Add(_) => &[],
             Update::Delete | Update::Expire(_) | Update::Program(_) => &[],
         };
         [update, if let Condition::Equals(value) = &self.condition { &value[..] } else { &[] }]
@@ -55,7 +55,7 @@ impl Atomic {
             Update::Put { value, .. } | Update::Append(value) | Update::AddFloat(value) => {
                 Some(value)
             }
-            Update::Add(_) | Update::Increment(_) => None,
+            Update::Add(_) => None,
             Update::Delete | Update::Expire(_) | Update::Program(_) => None,
         };
         [
@@ -125,9 +125,6 @@ pub enum Update {
     /// Made by a node for its Redis clients. No frame carries it.
     #[doc(hidden)]
     Program(program::Program),
-    /// See [`crate::internal::sums`]. It takes no condition.
-    #[doc(hidden)]
-    Increment(i64),
 }
 
 /// When a value expires. A time that has already come deletes it.

@@ -10,7 +10,6 @@
 use crate::atomic::ATOMICS;
 use crate::factor::Factor;
 use crate::guarantees::Defaults;
-use crate::internal::sums::SUMS;
 use crate::jobs::Progress;
 use crate::keyspace::{Creation, Dropping, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Purge, REDIS};
 use crate::loss::{DISKS, Loss};
@@ -59,10 +58,16 @@ pub const FOLDING: &str = "folding";
 /// The messages of failure detectors, and the probes of selection strategies.
 pub const PROBES: &str = "probes";
 
+/// Streaming in blocks, which go past the log and the memtable.
+pub const BLOCKS: &str = "blocks";
+
+/// [`Operation::Sum`](crate::Operation::Sum) in the frames of clients.
+pub const SUMS: &str = "sums";
+
 /// The features of this release. A name is never removed.
 pub const FEATURES: &[&str] = &[
     ATOMICS,
-    crate::internal::blocks::BLOCKS,
+    BLOCKS,
     BOUNDED_SCANS,
     CLUSTER_STATE,
     COMMANDS,
@@ -180,9 +185,8 @@ pub struct NodeInfo {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time: Option<NodeTime>,
     /// With its status. A release before 0.5.0 sends none.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub condition: Option<crate::internal::condition::Condition>,
+    pub condition: Option<crate::condition::Condition>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]

@@ -23,22 +23,22 @@
 //!
 //! # Caveats
 //!
-//! A new message is an [`extension`]. A node drops those that it does not know, so it also needs a
+//! A node drops the messages that it does not know. So one on which the sender depends also needs a
 //! feature: see [`cluster`].
 
 pub mod atomic;
 pub mod cluster;
-pub mod extension;
+pub mod condition;
 pub mod factor;
 pub mod guarantees;
 pub mod guard;
-#[doc(hidden)]
-pub mod internal;
 pub mod jobs;
 pub mod keyspace;
 mod level;
 pub mod loss;
 pub mod order;
+pub mod overload;
+pub mod peer;
 pub mod placement;
 pub mod rebalance;
 pub mod recovery;
@@ -100,7 +100,7 @@ pub struct LastHeard {
     pub sent_us: u64,
     /// For how long the sender had had it when it sent this one, in microseconds.
     pub held_us: u64,
-    /// The highest [`extension::Mark`] that the peer has told. 0: none.
+    /// The highest [`peer::Mark`] that the peer has told. 0: none.
     pub mark: u64,
 }
 
@@ -137,7 +137,8 @@ pub struct Ballot {
     pub actor: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// What a node sends to another one, or to itself. The rare large ones are boxed.
+#[derive(Clone, Debug, PartialEq)]
 pub enum Message {
     /// Asks one replica of the key to create a version for this change, to store the record, and to
     /// send it back. If the replica does not answer, the coordinator may ask another one with
@@ -218,8 +219,43 @@ pub enum Message {
     /// All owners have the record with this hash, and it shows no value any more: the replica
     /// removes it, unless it has another one by now. There is no answer.
     Collect { request: KeyRequest, hash: u64 },
-    /// The envelope of an [`extension::Extension`]. Only that module reads or writes `state`.
-    Topology { state: Bytes },
+    /// Stands for Records where a page begins or ends among the keys of one token.
+    Hashes(Box<peer::Hashes>),
+    /// Asks for the records of some ranges, like FetchMissing.
+    AskBlock(Box<peer::AskBlock>),
+    /// Its answer.
+    Block(Box<peer::Block>),
+    /// Begins a connection, in a batch of its own.
+    Hello(Box<cluster::Hello>),
+    /// The members and the agreement of the sender's epoch, as the protocol's `EpochState` encodes
+    /// them. Sent to a peer with an older epoch or agreement.
+    Epoch(Bytes),
+    /// Sent to all members while the sender supports a feature that is not active.
+    Offer(peer::Offer),
+    /// Sent to all members while the prefix of a keyspace is fenced.
+    Fenced(peer::FenceProgress),
+    /// Sent to all survivors of a recovery.
+    Vote(peer::Vote),
+    /// Sent to all members before a change that moves ranges is proposed.
+    Intent(Box<peer::Intent>),
+    /// Sent to all members while a rebalance is being planned.
+    Measure(rebalance::Measure),
+    /// Its answer.
+    Measured(rebalance::Measured),
+    /// Precedes an answer to a read, if the selection strategy observes replicas.
+    Load(peer::Load),
+    /// Asks for a Load.
+    Probe(peer::Probe),
+    /// From the failure detector of one node to that of another.
+    Detector(peer::Detector),
+    /// Precedes InEpoch if the sender lacks data, but its folder knows the epoch.
+    Witness(peer::Witness),
+    /// Sent to the watchers of a node whose disk has come further.
+    Mark(peer::Mark),
+    /// Sent to the watchers of a node whose wall clock has stepped forward.
+    AskTime(peer::AskTime),
+    /// Its answer.
+    Time(peer::Time),
     /// Sent at each heartbeat interval, for the failure detectors: in a small cluster to all peers,
     /// else to some. `hears` is the incarnation of the receiver whose heartbeats arrive at the
     /// sender, or 0 if none arrive. In that case requests would not arrive either, so the receiver
@@ -328,6 +364,9 @@ pub enum Operation {
     Delete,
     /// Adds to a counter.
     Increment(i64),
+    /// An increment that asks for the new number. A linearizable key answers with [`Reply::Sum`]. A
+    /// counter has no number that belongs to one increment, and answers with [`Reply::Written`].
+    Sum(i64),
     /// Changes a set. A remove affects the adds that the context covers, or without a context
     /// those that a read finds.
     Set(SetChange),
@@ -394,7 +433,19 @@ pub enum Reply {
         context: Bytes,
         stand_ins: u32,
     },
+    /// A linearizable key, as an [`Operation::Sum`] has left it. Frames do not tell it from a read.
+    Sum(Box<Answer>),
     Failed(Failure),
+}
+
+impl Reply {
+    /// Splits the reply to an [`Operation::Sum`] into that of a plain increment and the new number.
+    pub fn split_sum(self) -> (Reply, Option<i64>) {
+        let Reply::Sum(stored) = self else { return (self, None) };
+        let number = |text: &Bytes| str::from_utf8(text).ok()?.parse().ok();
+        let sum = stored.values.first().and_then(|it| number(&it.payload.value));
+        (Reply::Written { context: stored.context, stand_ins: 0 }, sum)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -2,7 +2,6 @@
 //! Otherwise one client with a few large keys could shut all others out.
 
 use crate::Message;
-use crate::extension::Class;
 use quorate_strategies::conflict::Change;
 
 /// Where the size classes begin, but for the first.
@@ -33,6 +32,10 @@ pub fn change_bytes(change: &Change, context: Option<&[u8]>) -> usize {
     value + context.map_or(0, <[u8]>::len)
 }
 
+fn json_bytes(body: &impl serde::Serialize) -> usize {
+    serde_json::to_vec(body).map_or(0, |it| it.len())
+}
+
 impl Message {
     /// The size of the values and records in it.
     pub fn data_bytes(&self) -> usize {
@@ -47,7 +50,12 @@ impl Message {
             Message::Listed { records, .. } => {
                 records.iter().map(|it| it.0.len() + it.1.len()).sum()
             }
-            Message::Topology { state } if self.class() != Class::Control => state.len(),
+            Message::Block(it) => it.records.len(),
+            Message::AskBlock(it) => it.known.len(),
+            Message::Hashes(it) => it.after.len() + it.until.len() + it.hashes.len(),
+            Message::Vote(it) => json_bytes(it),
+            Message::Intent(it) => json_bytes(it),
+            Message::Measured(it) => json_bytes(it),
             _ => 0,
         }
     }

@@ -154,7 +154,7 @@ impl Page {
     pub fn of_reply(reply: Reply) -> Result<Page, Failure> {
         let page = match reply {
             Reply::Read(answer) => Page::unpack(&answer),
-            Reply::Written { .. } => None,
+            Reply::Written { .. } | Reply::Sum(_) => None,
             Reply::Failed(failure) => return Err(failure),
         };
         page.ok_or_else(|| {

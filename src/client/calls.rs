@@ -104,7 +104,7 @@ impl Client {
     }
 
     /// Adds to a counter. An increment whose outcome is unknown is never retried, since it could
-    /// count twice. For the new number of a linearizable key, use [`Client::atomic`].
+    /// count twice. For the new number of a linearizable key, use [`Client::increment_and_get`].
     ///
     /// # Errors
     /// As with [`Client::put`].
@@ -115,6 +115,27 @@ impl Client {
         options: &CallOptions,
     ) -> Result<Bytes, Failure> {
         self.write(key, Operation::Increment(by), options).await
+    }
+
+    /// Like [`Client::increment`], and also returns the new number if the key is linearizable.
+    ///
+    /// # Errors
+    /// As with [`Client::put`].
+    pub async fn increment_and_get(
+        &self,
+        key: Bytes,
+        by: i64,
+        options: &CallOptions,
+    ) -> Result<(Bytes, Option<i64>), Failure> {
+        let reply =
+            match self.call(request(key, Operation::Sum(by), options), options.route).await? {
+                Reply::Read(stored) => Reply::Sum(stored.into()),
+                other => other,
+            };
+        match reply.split_sum() {
+            (Reply::Written { context, .. }, sum) => Ok((context, sum)),
+            _ => Err(unexpected_reply("an increment", true)),
+        }
     }
 
     pub(crate) async fn write(

@@ -45,8 +45,6 @@ mod conditions;
 mod connection;
 mod features;
 mod gateway;
-#[doc(hidden)]
-pub mod internal;
 mod keyspaces;
 mod merging;
 mod orders;

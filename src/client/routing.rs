@@ -5,7 +5,6 @@ use super::{ClientError, Description, Route};
 use quorate_api::Failure;
 use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
-use quorate_api::internal::sums::SUMS;
 use quorate_api::placement::PlacementState;
 use quorate_strategies::guard::caught;
 use quorate_strategies::partitioning::{Partitioner, Placement};
@@ -87,8 +86,6 @@ pub(super) struct ClusterLayout {
     pub recoveries: usize,
     /// Whether all members can read the levels of data centres.
     pub knows_centers: bool,
-    /// Whether all members are known to return the new number of an increment.
-    pub knows_sums: bool,
     /// Ascending by id, like the topology's members.
     pub addresses: Vec<(NodeId, String)>,
 }
@@ -122,7 +119,6 @@ impl ClusterLayout {
         Ok(ClusterLayout {
             state,
             knows_centers: matches!(factor, Factor::PerCenter(_)) || has(REPLICATION),
-            knows_sums: has(SUMS),
             recoveries: hello.recoveries().len(),
             topology,
             partitioning,

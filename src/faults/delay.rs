@@ -8,7 +8,7 @@
 
 use crate::duration::{format_duration, parse_duration};
 use quorate_api::Message;
-use quorate_api::extension::Class;
+use quorate_api::peer::Class;
 use rand::{Rng, RngExt};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};

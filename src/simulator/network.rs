@@ -4,7 +4,6 @@
 //! may also lose, duplicate or reorder them, have a limited capacity, be cut, or hold packets back
 //! until they are released.
 
-use quorate_api::extension::Kind;
 use quorate_api::{Header, Message};
 use quorate_faults::{Conditions, Link, LinkState, MessageKind, Wire};
 use quorate_strategies::NodeId;
@@ -34,7 +33,8 @@ impl Packet {
                     | Message::Fetched { .. }
                     | Message::Listed { .. }
                     | Message::InEpoch { .. }
-            ) || Kind::of(message) == Some(Kind::Block)
+                    | Message::Block(_)
+            )
         };
         self.messages.iter().all(answers)
     }

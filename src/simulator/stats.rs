@@ -1,8 +1,7 @@
 //! Counters of a simulation.
 
 use super::network::Packet;
-use quorate_api::extension::Kind::{AskTime, Detector, Mark, Time};
-use quorate_api::{Message, extension};
+use quorate_api::Message;
 use quorate_wire::frame::{Batch, Kind};
 
 /// The counters. They start with the simulation.
@@ -43,7 +42,7 @@ impl SimStats {
 
     /// A node has a message for a peer. It is not [sent](Self::sent) while that is not running.
     pub(super) fn made(&mut self, message: &Message) {
-        self.detector_messages += u64::from(extension::Kind::of(message) == Some(Detector));
+        self.detector_messages += u64::from(matches!(message, Message::Detector(_)));
     }
 
     pub(super) fn sent(&mut self, packet: &Packet) {
@@ -53,11 +52,11 @@ impl SimStats {
             match message {
                 Message::Heartbeat { .. } => self.heartbeats += 1,
                 Message::Gossip { .. } | Message::GossipReply { .. } => self.gossip_messages += 1,
-                _ => match extension::Kind::of(message) {
-                    Some(Detector) => {}
-                    Some(Mark | AskTime | Time) => self.witness_messages += 1,
-                    _ => self.request_messages += 1,
-                },
+                Message::Detector(_) => {}
+                Message::Mark(_) | Message::AskTime(_) | Message::Time(_) => {
+                    self.witness_messages += 1
+                }
+                _ => self.request_messages += 1,
             }
         }
         if self.counts_bytes {

@@ -51,6 +51,15 @@ impl Input {
         self.bytes[self.offset..self.end].first().copied()
     }
 
+    pub(crate) fn offset(&self) -> usize {
+        self.offset
+    }
+
+    /// The present item from an earlier [`Self::offset`].
+    pub(crate) fn item_from(&self, offset: usize) -> &[u8] {
+        &self.bytes[offset..self.end]
+    }
+
     /// Ends the present item here. Whatever follows is the next ones.
     pub(crate) fn end_item(&mut self) {
         self.end = self.offset;

@@ -86,7 +86,7 @@ pub fn encode_request(tag: u64, request: quorate_api::Request) -> Request {
 fn encode_operation(operation: Operation) -> Option<request::Operation> {
     Some(match operation {
         Operation::Get => request::Operation::Get(super::Get {}),
-        Operation::Scan(_) | Operation::Atomic(_) => return None,
+        Operation::Scan(_) | Operation::Atomic(_) | Operation::Sum(_) => return None,
         Operation::Restore(record) => request::Operation::Restore(record.bytes().clone()),
         Operation::GetNewest => request::Operation::GetNewest(super::Get {}),
         Operation::Set(SetChange { add, remove }) => {
@@ -158,6 +158,7 @@ pub fn encode_reply(tag: u64, reply: quorate_api::Reply) -> Reply {
         quorate_api::Reply::Written { context, stand_ins } => {
             reply::Outcome::Written(Written { context, stand_ins })
         }
+        quorate_api::Reply::Sum(_) => return encode_reply(tag, reply.split_sum().0),
         quorate_api::Reply::Failed(failure) => reply::Outcome::Failure(encode_failure(failure)),
     };
     Reply { tag, outcome: Some(outcome) }

@@ -21,7 +21,7 @@ use bytes::{Buf, Bytes, BytesMut};
 use std::io;
 use twox_hash::XxHash3_64;
 
-/// The format in which every connection begins. Another one needs both sides' [`crate::hello`].
+/// The format in which every connection begins. Another one needs a hello of both sides.
 pub const FORMAT: u8 = 9;
 
 /// Stands for the release without frames, which answers them with HTTP/2.

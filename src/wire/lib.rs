@@ -20,7 +20,7 @@
 //!
 //! # Caveats
 //!
-//! Fields are positional, so format 9 cannot change; `tests/fixtures` pins it. A [`hello`] tells
+//! Fields are positional, so format 9 cannot change; `tests/fixtures` pins it. A hello tells
 //! the other side what else it supports.
 
 mod bounded;
@@ -31,9 +31,10 @@ pub mod frame;
 #[allow(clippy::all, missing_docs)]
 #[rustfmt::skip]
 mod generated;
-pub mod hello;
+mod hello;
 #[doc(hidden)]
 pub mod internal;
+mod named;
 mod scans;
 mod tables;
 #[cfg(test)]
@@ -44,6 +45,7 @@ pub use bounded::{BATCH_REQUESTS, Bounded};
 pub use codec::{Codec, Input};
 pub use convert::{Malformed, decode_reply, decode_request, encode_reply, encode_request};
 pub use generated::*;
+pub use named::Unreadable;
 pub use scans::{decode_bounded_scan, decode_scan, encode_page};
 pub use tables::{Ask, Told};
 pub use traces::TracedReply;

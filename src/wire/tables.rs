@@ -1,9 +1,10 @@
 //! What stands in frames: the fields of each struct, and the number of each variant.
 //!
 //! Existing lines never change, and numbers are never used again for something else. A new message
-//! between nodes needs no line: see [`quorate_api::extension`].
+//! between nodes gets a name: see `named.rs`.
 
 use crate::codec::{Codec, Input};
+use crate::named::{self, Body};
 use crate::{
     CompactionReport, FactorChange, HotKey, Keyspace, Malformed, MemberStatus, MembersChange,
     MembersReply, StatusReply,
@@ -33,28 +34,50 @@ macro_rules! structs {
     )+};
 }
 
-/// A non-exhaustive enum ends with `=>` and a number that no reader accepts.
+/// The numbered variants of an enum may be followed by:
+///
+/// * `named`: the variants with a name, and the constant that lists the names.
+/// * `written`: variants that are written as another value.
+/// * `read`: the function that reads on if the first two bytes are these.
 macro_rules! enums {
-    ($($name:ident {$(
-        $number:literal $variant:ident $(($part:ident))? $({ $($field:ident),+ })?,
-    )+} $(=> $other:literal)?)+) => {$(
+    ($(
+        $name:ident {$(
+            $number:literal $variant:ident $(($part:ident))? $({ $($field:ident),+ })?,
+        )+}
+        $([named $names:ident: $($word:literal $named:ident,)+])?
+        $([written: $($other:pat => $value:expr,)+])?
+        $([read: $first:literal, $second:literal => $read:ident])?
+    )+) => {$(
+        $(pub(crate) const $names: &[&[u8]] = &[$($word),+];)?
+
         impl Codec for $name {
             fn put(&self, out: &mut Vec<u8>) {
-                match self {$(
-                    $name::$variant $(($part))? $({ $($field),+ })? => {
+                match self {
+                    $($name::$variant $(($part))? $({ $($field),+ })? => {
                         out.push($number);
                         $($part.put(out);)?
                         $($($field.put(out);)+)?
-                    }
-                )+ $(_ => out.push($other),)?}
+                    })+
+                    $($($name::$named(body) => named::put($word, body, out),)+)?
+                    $($($other => $value.put(out),)+)?
+                }
             }
             fn take(input: &mut Input) -> Result<Self, Malformed> {
                 match u8::take(input)? {
+                    $($first if input.peek() == Some($second) => $read(input),)?
                     $($number => {
                         $(let $part = Codec::take(input)?;)?
                         $($(let $field = Codec::take(input)?;)+)?
                         Ok($name::$variant $(($part))? $({ $($field),+ })?)
                     })+
+                    $(named::NUMBER => {
+                        let (name, body) = named::open(input)?;
+                        let message = match &name[..] {
+                            $($word => Body::decode(body).map($name::$named),)+
+                            _ => Err("it is unknown".to_string()),
+                        };
+                        message.map_err(|why| named::malformed(&name, why))
+                    })?
                     unknown => Err(input.unknown(stringify!($name), unknown)),
                 }
             }
@@ -128,6 +151,14 @@ impl Codec for Atomic {
     }
 }
 
+/// A sum has the form of an atomic operation with the update 7. Its reply has that of a read.
+fn take_sum(input: &mut Input) -> Result<Operation, Malformed> {
+    match <(u8, (i64, (Condition, bool)))>::take(input)? {
+        (_, (by, (Condition::Always, false))) => Ok(Operation::Sum(by)),
+        _ => Err(Malformed::new("Operation", "an increment with a condition, or a previous value")),
+    }
+}
+
 /// Only the first four operations are read. Guards within guards could overflow the stack.
 impl Codec for Guarded {
     fn put(&self, out: &mut Vec<u8>) {
@@ -195,7 +226,6 @@ enums! {
         12 Fetched { id, records, next, is_new },
         13 Prepare { request, ballot },
         14 Accept { request, ballot, record },
-        15 Topology { state },
         16 Compare { epoch, summary },
         17 Records { epoch, range, hashes, lacks },
         18 Collect { request, hash },
@@ -204,7 +234,26 @@ enums! {
         21 InEpoch { id, is_new, is_undecided },
         40 List(request),
         41 Listed { id, records, next },
-    }
+    } [named NAMES:
+        b"" Epoch,
+        b"hello " Hello,
+        b"offer " Offer,
+        b"fenced " Fenced,
+        b"vote " Vote,
+        b"intent " Intent,
+        b"measure " Measure,
+        b"measured " Measured,
+        b"hashes " Hashes,
+        b"load " Load,
+        b"probe " Probe,
+        b"detector " Detector,
+        b"witness " Witness,
+        b"mark " Mark,
+        b"ask_time " AskTime,
+        b"time " Time,
+        b"ask_block " AskBlock,
+        b"block " Block,
+    ]
     Change {
         1 Put(payload),
         2 Delete,
@@ -236,7 +285,9 @@ enums! {
         51 GetNewest,
         52 Guarded(guarded),
         100 Atomic(atomic),
-    }
+    } [written:
+        Operation::Sum(by) => (100_u8, (7_u8, (*by, (Condition::Always, false)))),
+    ] [read: 100, 7 => take_sum]
     Writes {
         1 Ordered,
         2 Lossless,
@@ -249,15 +300,17 @@ enums! {
         4 Add(by),
         5 AddFloat(by),
         6 Expire(expiry),
-        7 Increment(by),
-    } => 0
+    } [written:
+        // A program. No reader accepts this number.
+        _ => 0_u8,
+    ]
     Expiry {
         1 Default,
         2 Never,
         3 Keep,
         4 AfterMs(ms),
         5 AtMs(ms),
-    } => 0
+    } [written: _ => 0_u8,]
     Condition {
         1 Always,
         2 Absent,
@@ -268,7 +321,7 @@ enums! {
         7 Extends,
         8 Shortens,
         9 ShortensExpiring,
-    } => 0
+    } [written: _ => 0_u8,]
     Level {
         1 One,
         2 Two,
@@ -284,7 +337,9 @@ enums! {
         1 Read(answer),
         2 Written { context, stand_ins },
         3 Failed(failure),
-    }
+    } [written:
+        Reply::Sum(stored) => (1_u8, stored.clone()),
+    ]
     Failure {
         1 TooFewReplicas { needed, alive },
         2 TimedOut { acks, needed, maybe_done },

@@ -4,7 +4,6 @@ use super::request::{KeyArgs, failed};
 use crate::cli::output::{print_result, say};
 use quorate_api::token;
 use quorate_client::Client;
-use quorate_client::internal::increment;
 use serde_json::json;
 use std::process::ExitCode;
 
@@ -27,7 +26,7 @@ pub struct Args {
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { key, by } = args;
     let options = key.options(None);
-    let call = async |client: &Client| increment(client, key.key(), by, &options).await;
+    let call = async |client: &Client| client.increment_and_get(key.key(), by, &options).await;
     let (context, sum) = match key.call(call)? {
         Ok((context, sum)) => (token::encode(&context), sum),
         Err(failure) => {

@@ -141,7 +141,7 @@ impl Recorded {
             Some(Reply::Failed(failure)) if failure.outcome() == quorate_api::Outcome::NotDone => {
                 Outcome::NotDone
             }
-            Some(Reply::Read(_) | Reply::Written { .. }) => Outcome::Done,
+            Some(Reply::Read(_) | Reply::Written { .. } | Reply::Sum(_)) => Outcome::Done,
             Some(Reply::Failed(_)) | None => Outcome::Unknown,
         };
         let asked = Asked { client, record, span_ns: (write.began_ns, now_ns) };

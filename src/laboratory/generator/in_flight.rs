@@ -531,7 +531,9 @@ fn outcome<'a>(pending: &Pending, reply: &'a Reply) -> Outcome<'a> {
                 .iter()
                 .all(|shown| is_genuine(&pending.key, &shown.payload.value)),
         },
-        Reply::Written { .. } => Outcome::Acknowledged { found: pending.found, genuine: true },
+        Reply::Written { .. } | Reply::Sum(_) => {
+            Outcome::Acknowledged { found: pending.found, genuine: true }
+        }
         Reply::Failed(failure) => match failure.outcome() {
             quorate_api::Outcome::NotDone => Outcome::Failed(failure),
             quorate_api::Outcome::Unknown => Outcome::Unknown(failure),

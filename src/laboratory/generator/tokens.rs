@@ -35,6 +35,7 @@ impl Tokens {
         let Some(tokens) = &self.0 else { return };
         let token = match reply {
             Reply::Read(answer) => &answer.context,
+            Reply::Sum(stored) => &stored.context,
             Reply::Written { context, .. } => context,
             Reply::Failed(_) => return,
         };

@@ -201,6 +201,7 @@ impl Ask for Node {
             Operation::Scan(_)
             | Operation::Restore(_)
             | Operation::Atomic(_)
+            | Operation::Sum(_)
             | Operation::Guarded(_) => {
                 return Ok(super::tasks::unsupported());
             }

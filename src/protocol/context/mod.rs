@@ -24,7 +24,7 @@ use crate::time::passed_time::PassedTime;
 use bootstrap::Bootstrapping;
 use bytes::Bytes;
 use quorate_api::cluster::{Agreement, PROBES};
-use quorate_api::extension::{Extension, Probe};
+use quorate_api::peer::Probe;
 use quorate_api::{Ballot, Failure, Refused};
 use quorate_api::{KeyRequest, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
@@ -167,9 +167,7 @@ impl<'a> StepContext<'a> {
         if self.membership.selecting.observes {
             let probed = self.membership.plan(id, owners, self.now.mono_us);
             if !probed.is_empty() && self.is_active(PROBES) {
-                probed
-                    .into_iter()
-                    .for_each(|to| self.send(to, Extension::Probe(Probe::default()).into()));
+                probed.into_iter().for_each(|to| self.send(to, Message::Probe(Probe::default())));
             }
         }
     }

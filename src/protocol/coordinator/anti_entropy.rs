@@ -30,8 +30,8 @@ use crate::jobs::walk;
 use crate::{Effect, Ticket};
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use quorate_api::Message;
-use quorate_api::extension::{Extension, Hashes};
 use quorate_api::jobs::Job;
+use quorate_api::peer::Hashes;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -352,7 +352,7 @@ fn list(
     let range = TokenRange { start: storage::token(&span.0), end };
     let message = match storage::records_in(range) == span {
         true => Message::Records { epoch, range, hashes, lacks },
-        false => Extension::Hashes(Hashes::new(epoch, span, hashes, lacks)).into(),
+        false => Message::Hashes(Hashes::new(epoch, span, hashes, lacks).into()),
     };
     ctx.send(peer, message);
 }

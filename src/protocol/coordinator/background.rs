@@ -8,7 +8,7 @@ use crate::cluster::storage;
 use crate::context::StepContext;
 use crate::context::pager::{Entries, Job};
 use crate::{Counters, Ticket};
-use quorate_api::extension::Hashes;
+use quorate_api::peer::Hashes;
 use quorate_api::{Message, jobs};
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;

@@ -11,7 +11,6 @@ use crate::io::tickets::CENSUS;
 use crate::jobs::walk::Walk;
 use bytes::Bytes;
 use quorate_api::Message;
-use quorate_api::extension::Extension;
 use quorate_api::jobs::Job;
 use quorate_api::rebalance::{Finding, Measure, Measured, SAMPLES_MAX, WINDOW_MS_MAX};
 use quorate_strategies::NodeId;
@@ -67,7 +66,7 @@ impl Census {
             |it: &mut Box<Count>| !is_same(it) && (it.asker == asker || it.is_over(now_us));
         if let Some(former) = self.count.take_if(may_go) {
             let answer = Measured::new(former.question.id, former.finding(now_us));
-            ctx.send(former.asker, Extension::Measured(answer).into());
+            ctx.send(former.asker, Message::Measured(answer));
         }
         let count = self.count.get_or_insert_with(|| {
             self.scan = self.scan.and(Some(false));
@@ -87,7 +86,7 @@ impl Census {
         if is_same(count) {
             (count.asked_us, finding) = (now_us, count.finding(now_us));
         }
-        ctx.send(asker, Extension::Measured(Measured::new(question.id, finding)).into());
+        ctx.send(asker, Message::Measured(Measured::new(question.id, finding)));
     }
 
     /// A message has arrived. A listing counts once, where it begins.

@@ -58,7 +58,6 @@ use crate::context::table::Table;
 use crate::records::key_protocol::KeyProtocol;
 use crate::time::peer_clocks::Sender;
 use bytes::Bytes;
-use quorate_api::internal::sums;
 use quorate_api::{Failure, Message, Operation, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Change;
@@ -165,7 +164,7 @@ impl Coordinator {
     ) -> Result<(), Failure> {
         let protocol = ctx.protocol_of(&request.key);
         let kept_expiry = guard::pass(ctx, protocol, &mut request)?;
-        if let Some(by) = sums::amount(&request.operation) {
+        if let Operation::Sum(by) = request.operation {
             request.operation = Operation::Increment(by);
         }
         if tag != crate::context::OWN_TAG {

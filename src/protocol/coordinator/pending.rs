@@ -10,7 +10,6 @@ use crate::context::purpose::Purpose;
 use crate::context::watch::Sight;
 use crate::{ClientTag, Counters, Outcomes};
 use bytes::Bytes;
-use quorate_api::internal::sums;
 use quorate_api::{Failure, Level, Message, Operation, Reply, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Issued;
@@ -70,7 +69,7 @@ impl Kind {
     pub fn of(operation: &Operation) -> Kind {
         match operation {
             Operation::Guarded(guarded) => Kind::of(&guarded.operation),
-            _ if sums::amount(operation).is_some() => Kind::Sum,
+            Operation::Sum(_) => Kind::Sum,
             Operation::Get => Kind::Get,
             Operation::GetNewest => Kind::GetNewest,
             Operation::Put { .. }
@@ -100,7 +99,7 @@ pub(super) fn conclude(ctx: &mut StepContext, tag: ClientTag, kind: Kind, reply:
     match &reply {
         // The counters are of clients' requests.
         _ if tag == crate::context::OWN_TAG => {}
-        Reply::Read(_) | Reply::Written { .. } => outcomes.done += 1,
+        Reply::Read(_) | Reply::Written { .. } | Reply::Sum(_) => outcomes.done += 1,
         Reply::Failed(Failure::TooFewReplicas { .. }) => outcomes.too_few_replicas += 1,
         Reply::Failed(Failure::TimedOut { .. }) => outcomes.timed_out += 1,
         Reply::Failed(Failure::Overloaded { .. }) => outcomes.overloaded += 1,

@@ -524,7 +524,10 @@ impl Proposal {
     fn answer(&self, ctx: &mut StepContext, record: Option<Record>, reply: Reply) -> Ending {
         let is_decided = matches!(
             reply,
-            Reply::Written { .. } | Reply::Read(_) | Reply::Failed(Failure::OtherVersion { .. })
+            Reply::Written { .. }
+                | Reply::Read(_)
+                | Reply::Sum(_)
+                | Reply::Failed(Failure::OtherVersion { .. })
         );
         let completion = match (self.purpose, reply) {
             (Purpose::Handoff { to }, reply) => {

@@ -78,7 +78,7 @@ fn check_atomic(ctx: &StepContext, protocol: KeyProtocol, atomic: &Atomic) -> Re
 pub fn sets_expiry(operation: &Operation, has_default: bool) -> bool {
     match operation {
         Operation::Put { ttl_ms, .. } => has_default || ttl_ms.is_some(),
-        Operation::Increment(_) => has_default,
+        Operation::Increment(_) | Operation::Sum(_) => has_default,
         Operation::Guarded(it) => match it.kept_expiry {
             Some(kept) => kept.is_some(),
             None => sets_expiry(&it.operation, has_default),
@@ -169,6 +169,6 @@ pub fn change(
             Some(Change::Put(Payload { value, content_type, flags, expires_at_ms }))
         }
         Operation::Delete => Some(Change::Delete),
-        Operation::Increment(by) => Some(Change::Increment(by)),
+        Operation::Increment(by) | Operation::Sum(by) => Some(Change::Increment(by)),
     }
 }

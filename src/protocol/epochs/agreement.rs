@@ -14,7 +14,7 @@ use crate::health::view::View;
 use crate::{Effect, Space};
 use quorate_api::Message;
 use quorate_api::cluster::{Agreement, Features, InactiveFeature, MAINTENANCE};
-use quorate_api::extension::{Extension, Offer};
+use quorate_api::peer::Offer;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -105,7 +105,7 @@ impl Epochs {
         offer.is_ready = view.is_ready() && view.replica.space < Space::Critical;
         let is_due = |(sent, at_us): &(Offer, u64)| *sent != offer || view.now_us >= *at_us;
         if negotiation.sent.as_ref().is_none_or(is_due) {
-            let message = Message::from(Extension::Offer(offer.clone()));
+            let message = Message::Offer(offer.clone());
             out.extend(view.peers().map(|to| Effect::Send { to, message: message.clone() }));
             self.negotiation.sent = Some((offer.clone(), view.now_us + REPEAT_US));
         }

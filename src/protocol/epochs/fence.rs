@@ -23,8 +23,8 @@ use crate::records::keyspaces::{Fence, Tolerated};
 use crate::{ClientTag, Effect};
 use quorate_api::Message;
 use quorate_api::cluster::Agreement;
-use quorate_api::extension::{Extension, FenceProgress};
 use quorate_api::keyspace::{Creation, KEYSPACE_CHANGES, Obstacle};
+use quorate_api::peer::FenceProgress;
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
 
@@ -56,7 +56,7 @@ pub(super) fn patience_us(view: &View) -> u64 {
 fn progress(view: &View) -> Message {
     let mut progress = FenceProgress::new(view.epoch(), view.replica.is_clear());
     progress.has_remnants = view.replica.search.has_remnants;
-    Extension::Fenced(progress).into()
+    Message::Fenced(progress)
 }
 
 /// Ends a fence in the next revision.

@@ -33,7 +33,7 @@ use crate::health::view::View;
 use crate::{ClientTag, Effect};
 use bytes::Bytes;
 use quorate_api::cluster::SharedSettings;
-use quorate_api::extension::{Extension, Intent};
+use quorate_api::peer::Intent;
 use quorate_api::{Failure, Message, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 use std::collections::BTreeSet;
@@ -145,7 +145,7 @@ impl Epochs {
     /// Tells a peer in an older epoch of this one.
     pub fn tell(&self, view: &View, to: NodeId, out: &mut Vec<Effect>) {
         let state = EpochState::new(view.cluster_state(), self.agreement().cloned());
-        out.push(Effect::Send { to, message: Extension::Epoch(state.encode().into()).into() });
+        out.push(Effect::Send { to, message: Message::Epoch(state.encode()) });
     }
 
     fn propose(&mut self, view: &View, mut state: EpochState, tag: Option<ClientTag>) {
@@ -191,7 +191,7 @@ impl Epochs {
         let proposed = self.proposed.take()?;
         let tag = proposed.tag;
         let (state, reply) = match reply {
-            Reply::Written { .. } => (Some(proposed.state), reply),
+            Reply::Written { .. } | Reply::Sum(_) => (Some(proposed.state), reply),
             Reply::Read(ref answer) => {
                 let value = answer.values.first().map(|shown| &shown.payload.value);
                 (value.and_then(|value| serde_json::from_slice(value).ok()), reply)

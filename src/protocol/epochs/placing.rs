@@ -7,7 +7,8 @@
 
 use crate::cluster::routing::{Known, Routing};
 use crate::{Effect, Settings};
-use quorate_api::extension::{Extension, Intent};
+use quorate_api::Message;
+use quorate_api::peer::Intent;
 use quorate_strategies::guard::caught;
 use quorate_strategies::partitioning::Placement;
 use quorate_strategies::registry::is_outside;
@@ -90,7 +91,7 @@ impl Placer {
         }
         if self.held_us.is_none() {
             let peers = settings.addresses.keys().filter(|id| **id != settings.id);
-            let message = || Extension::Intent(intent.clone()).into();
+            let message = || Message::Intent(intent.clone().into());
             out.extend(peers.map(|to| Effect::Send { to: *to, message: message() }));
         }
         let is_ready = self.results.iter().any(|it| it.0.intent == intent && it.1 <= now_us);

@@ -10,12 +10,11 @@ use super::members::allowed;
 use super::orders::{Progress, Pursuit, undecided};
 use crate::cluster::topology::TopologyChange;
 use crate::health::view::View;
-use quorate_api::Failure;
-use quorate_api::extension::Extension;
 use quorate_api::placement::{PlacementState, REBALANCING};
 use quorate_api::rebalance::{
     Finding, Forecast, Measure, Measured, Plan, SAMPLES_MAX, Stage, WINDOW_MS_MAX,
 };
+use quorate_api::{Failure, Message};
 use quorate_strategies::guard::caught;
 use quorate_strategies::partitioning::{Load, Placement, Usage};
 use quorate_strategies::{NodeId, Token};
@@ -84,7 +83,7 @@ impl Epochs {
             it.result = Some(Err(format!("{id} does not answer; all members must be up")));
         } else if view.now_us >= it.ask_us {
             it.ask_us = view.now_us + REPEAT_US;
-            let ask = |id: &NodeId| (*id, Extension::Measure(it.question).into());
+            let ask = |id: &NodeId| (*id, Message::Measure(it.question));
             self.outbox.extend(it.awaited.keys().map(ask));
         }
     }

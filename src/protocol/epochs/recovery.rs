@@ -24,9 +24,9 @@ use crate::cluster::topology::EpochState;
 use crate::health::view::View;
 use crate::records::acceptor;
 use quorate_api::cluster::Agreement;
-use quorate_api::extension::{Extension, Vote};
 use quorate_api::factor::Factor;
 use quorate_api::loss::DISKS;
+use quorate_api::peer::Vote;
 use quorate_api::recovery::{RECOVERY, Recovery};
 use quorate_api::{Ballot, Failure, Message, Refused, RequestId};
 use quorate_strategies::NodeId;
@@ -75,8 +75,7 @@ impl Poll {
         round.id = actor.wrapping_add(self.asked) << 20 | 0xf_ffff;
         round.awaited = round.survivors.clone();
         let record = round.is_accepting.then(|| round.record.bytes().to_vec());
-        let message =
-            Message::from(Extension::Vote(Vote::new(round.id, round.epoch, round.ballot, record)));
+        let message = Message::Vote(Vote::new(round.id, round.epoch, round.ballot, record));
         self.outbox.extend(round.survivors.iter().map(|id| (*id, message.clone())));
     }
 }

@@ -13,8 +13,8 @@ use crate::health::view::View;
 use crate::io::tickets::NEXT_EPOCH;
 use bytes::Bytes;
 use quorate_api::Message;
-use quorate_api::extension::{Extension, Witness};
 use quorate_api::loss::DISKS;
+use quorate_api::peer::Witness;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 
@@ -57,7 +57,7 @@ impl Epochs {
             let is_undecided = is_undecided && view.settings.next.is_some();
             let is_new = view.bootstrap.is_some_and(|it| it.is_new);
             if is_new && !view.is_blank && self.is_active(DISKS) {
-                out.push(Effect::Send { to, message: Extension::Witness(Witness::new(id)).into() });
+                out.push(Effect::Send { to, message: Message::Witness(Witness::new(id)) });
             }
             let message = Message::InEpoch { id, is_new, is_undecided };
             out.push(Effect::Send { to, message });

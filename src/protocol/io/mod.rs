@@ -170,7 +170,7 @@ impl Effect {
         matches!(
             self,
             Effect::Send { message: Message::Found { .. }, .. }
-                | Effect::Reply { reply: Reply::Read(_), .. }
+                | Effect::Reply { reply: Reply::Read(_) | Reply::Sum(_), .. }
         )
     }
 

@@ -11,7 +11,8 @@
 
 use super::{Member, Membership, MembershipContext};
 use crate::Settings;
-use quorate_api::extension::{Content, Detector, Extension};
+use quorate_api::Message;
+use quorate_api::peer::{Content, Detector};
 use quorate_strategies::NodeId;
 use quorate_strategies::detection::{Context, Monitor, Peer, Verdict, WAKE_GAP_US};
 use quorate_strategies::registry::is_outside;
@@ -200,7 +201,7 @@ impl Membership {
             let protocol = self.monitoring.as_ref().map_or(0, |it| it.protocol);
             let message = Detector::new(self.incarnation, protocol, content);
             self.detector_messages += 1;
-            ctx.send(to, Extension::Detector(message).into());
+            ctx.send(to, Message::Detector(message));
         }
     }
 }

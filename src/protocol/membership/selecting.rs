@@ -2,7 +2,7 @@
 
 use crate::Settings;
 use quorate_api::RequestId;
-use quorate_api::extension::Load;
+use quorate_api::peer::Load;
 use quorate_strategies::NodeId;
 use quorate_strategies::selection::{Candidate, Feedback, Occasion, Selector};
 use rand::{Rng, SeedableRng};

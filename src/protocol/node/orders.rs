@@ -2,8 +2,8 @@
 
 use crate::cluster::topology::epoch_key;
 use crate::{ClientTag, Effect, Node, Now};
-use quorate_api::extension::Vote;
 use quorate_api::order::Order;
+use quorate_api::peer::Vote;
 use quorate_api::{Ballot, Message, Refused, Reply};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;

@@ -7,7 +7,6 @@ use crate::time::clock::Drift;
 use crate::time::peer_clocks::Sender;
 use crate::time::suspension;
 use crate::{Effect, Event, Node, Now};
-use quorate_api::extension::Extension;
 use quorate_api::scan::ListRequest;
 use quorate_api::{Header, Message, Refused};
 use quorate_strategies::NodeId;
@@ -165,15 +164,10 @@ impl Node {
             | Message::AskEpoch { .. }
             | Message::InEpoch { .. } => self.streaming(now, from, message, out),
             Message::List(request) => self.list(now, from, request, out),
-            Message::Compare { .. } | Message::Records { .. } if self.is_purging() => {}
-            Message::Compare { .. } | Message::Records { .. } => {
-                let (coordinator, _, mut ctx) = self.split(now, out);
-                coordinator.compared(&mut ctx, from, message);
-            }
-            Message::Topology { .. } => self.extension(now, from, &message, out),
             Message::Heartbeat { .. } | Message::Gossip { .. } | Message::GossipReply { .. } => {
                 self.sign_of_life(now, (from, sender), message, out)
             }
+            other => self.background(now, from, other, out),
         }
     }
 
@@ -207,50 +201,53 @@ impl Node {
         replica.list(&mut ctx, from, request);
     }
 
-    fn extension(&mut self, now: Now, from: NodeId, envelope: &Message, out: &mut Vec<Effect>) {
-        let Ok(Some(extension)) = Extension::decode(envelope) else { return };
-        match extension {
-            Extension::Epoch(state) => self.told_topology(now, &state.json, out),
-            Extension::Offer(offer) => {
+    /// Handles a message of the epochs, the detectors or a job.
+    fn background(&mut self, now: Now, from: NodeId, message: Message, out: &mut Vec<Effect>) {
+        match message {
+            Message::Epoch(state) => self.told_topology(now, &state, out),
+            Message::Offer(offer) => {
                 self.decide(now, out, |it, view, out| it.offered(view, from, offer, out));
             }
-            Extension::Fenced(progress) => {
+            Message::Fenced(progress) => {
                 let counts = self
                     .decide(now, out, |it, view, out| it.told_progress(view, from, progress, out));
                 if counts {
                     self.verify_fence(now, out);
                 }
             }
-            Extension::Measure(it) => {
-                self.with_census(now, out, |own, ctx| own.asked(ctx, from, it))
-            }
-            Extension::Measured(answer) => {
+            Message::Measure(it) => self.with_census(now, out, |own, ctx| own.asked(ctx, from, it)),
+            Message::Measured(answer) => {
                 self.decide(now, out, |it, view, _| it.measured(view, from, answer));
             }
-            Extension::Hashes(hashes) if !self.is_purging() => {
+            Message::Compare { .. } | Message::Records { .. } if self.is_purging() => {}
+            Message::Compare { .. } | Message::Records { .. } => {
                 let (coordinator, _, mut ctx) = self.split(now, out);
-                coordinator.compared_keys(&mut ctx, from, hashes);
+                coordinator.compared(&mut ctx, from, message);
             }
-            Extension::Load(load) => self.membership.selecting.told(from, now.mono_us, load),
-            Extension::Probe(_) => {
+            Message::Hashes(hashes) if !self.is_purging() => {
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.compared_keys(&mut ctx, from, *hashes);
+            }
+            Message::Load(load) => self.membership.selecting.told(from, now.mono_us, load),
+            Message::Probe(_) => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.report_load(&mut ctx, from);
             }
-            Extension::Detector(message) => {
+            Message::Detector(message) => {
                 let (membership, mut ctx) = self.membership_context(now, out);
                 membership.on_detector(&mut ctx, from, message);
             }
-            Extension::AskBlock(question) => self.asked_for_block(now, from, question, out),
-            Extension::Block(block) => self.take_block(now, from, block, out),
-            Extension::Witness(it) => self.receiver.witnessed(from, it.id),
-            Extension::Mark(it) => self.witnesses.told(from, it.mark),
-            Extension::AskTime(question) => {
-                let message = Extension::Time(self.passed_time.steps.answer(now, question)).into();
+            Message::AskBlock(question) => self.asked_for_block(now, from, *question, out),
+            Message::Block(block) => self.take_block(now, from, *block, out),
+            Message::Witness(it) => self.receiver.witnessed(from, it.id),
+            Message::Mark(it) => self.witnesses.told(from, it.mark),
+            Message::AskTime(question) => {
+                let message = Message::Time(self.passed_time.steps.answer(now, question));
                 out.push(Effect::Send { to: from, message });
             }
-            Extension::Time(answer) => self.passed_time.steps.answered(now, answer),
-            Extension::Vote(vote) => self.vote(now, from, vote, out),
-            Extension::Intent(intent) => self.placer.prepare(&self.settings, &self.routing, intent),
+            Message::Time(answer) => self.passed_time.steps.answered(now, answer),
+            Message::Vote(vote) => self.vote(now, from, vote, out),
+            Message::Intent(intent) => self.placer.prepare(&self.settings, &self.routing, *intent),
             // A hello is for the shell.
             _ => {}
         }

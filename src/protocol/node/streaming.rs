@@ -7,7 +7,7 @@ use crate::streaming::epoch_check::Answer;
 use crate::streaming::{Answered, Content, LOST_US, Next};
 use crate::{Effect, Event, Health, Input, Node, Now};
 use quorate_api::cluster::STRIPPING;
-use quorate_api::internal::blocks::{AskBlock, Block};
+use quorate_api::peer::{AskBlock, Block};
 use quorate_api::{Ballot, Message};
 use quorate_strategies::NodeId;
 use std::sync::Arc;

@@ -9,9 +9,9 @@ use crate::cluster::tokens::Tokens;
 use crate::context::StepContext;
 use crate::replica::pages::Page;
 use bytes::Bytes;
-use quorate_api::extension::Extension;
-use quorate_api::internal::blocks::{AskBlock, Block};
+use quorate_api::Message;
 use quorate_api::jobs::Job;
+use quorate_api::peer::{AskBlock, Block};
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -59,7 +59,7 @@ impl Replica {
         let (bytes, known) = (block_bytes.unwrap_or(0) as u32, found.unwrap_or_default());
         if epoch == ctx.routing.epoch() {
             let question = AskBlock { id, epoch, bytes, only_gained, after, through, known };
-            ctx.send(peer, Extension::AskBlock(question).into());
+            ctx.send(peer, Message::AskBlock(question.into()));
         }
     }
 
@@ -107,6 +107,6 @@ impl Replica {
         };
         ctx.jobs.cost(Job::StreamOut).sent.add(block.counts()[0], block.data_bytes());
         let answer = Block { id, floor: ctx.floor.ballot(), is_new, next, records: block.0 };
-        ctx.send(peer, Extension::Block(answer).into());
+        ctx.send(peer, Message::Block(answer.into()));
     }
 }

@@ -5,7 +5,7 @@ use crate::cluster::storage;
 use crate::context::StepContext;
 use crate::{Effect, Ticket};
 use bytes::Bytes;
-use quorate_api::extension::{self, Extension};
+use quorate_api::peer;
 use quorate_api::{Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 
@@ -55,8 +55,8 @@ impl Replica {
 
     pub fn report_load(&self, ctx: &mut StepContext, to: NodeId) {
         let own = &ctx.membership.selecting;
-        let load = extension::Load::new((self.loads.len() + own.backlog) as u32, own.service_us);
-        ctx.send(to, Extension::Load(load).into());
+        let load = peer::Load::new((self.loads.len() + own.backlog) as u32, own.service_us);
+        ctx.send(to, Message::Load(load));
     }
 
     /// Only the loads of reads expire.

@@ -30,7 +30,7 @@ use crate::time::peer_clocks::Sender;
 use crate::{Effect, Now};
 use bytes::Bytes;
 use quorate_api::Message;
-use quorate_api::extension::{Class, Extension, Mark};
+use quorate_api::peer::{Class, Mark};
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -169,7 +169,7 @@ impl Witnesses {
         }
         let mark = self.durable;
         for to in watchers.filter(|id| self.echoes.get(id).is_some_and(|echo| *echo < mark)) {
-            out.push(Effect::Send { to, message: Extension::Mark(Mark { mark }).into() });
+            out.push(Effect::Send { to, message: Message::Mark(Mark { mark }) });
             self.tell_at_us = now.mono_us + pause_us;
         }
     }

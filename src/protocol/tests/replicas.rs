@@ -399,7 +399,7 @@ fn changes_that_a_new_epoch_refuses_give_their_room_back() {
     let mut state = solo.node.cluster_state();
     state.members.retain(|it| it.id != solo.node.settings.id);
     state.epoch += 2;
-    solo.tell(Message::Topology { state: state.encode() });
+    solo.tell(Message::Epoch(state.encode()));
     assert_eq!(solo.node.in_flight().queued, 1);
     solo.step(Input::Loaded { ticket, result: Ok(None) });
     assert_eq!(solo.node.in_flight().queued_bytes, 0);

@@ -2,7 +2,6 @@
 
 use super::*;
 use quorate_api::Outcome;
-use quorate_api::internal::sums;
 use std::cell::Cell;
 
 const KEY: &str = "count/a";
@@ -14,14 +13,14 @@ fn linearizable() -> Cluster {
 }
 
 fn add(by: i64) -> Request {
-    request(KEY, sums::operation(by))
+    request(KEY, Operation::Sum(by))
 }
 
 #[test]
 fn it_differs_from_a_plain_increment_only_in_its_reply() {
     let mut cluster = linearizable();
     let earlier = token(cluster.call(1, put(KEY, "+007")));
-    let (written, sum) = sums::split(cluster.call(2, add(-9)));
+    let (written, sum) = cluster.call(2, add(-9)).split_sum();
     assert_eq!(sum, Some(-2));
     assert_eq!(token(written), answer(cluster.call(3, get(KEY))).context);
     assert_eq!((cluster.counters(2).increments.done, cluster.counters(2).puts.done), (1, 0));
@@ -31,7 +30,7 @@ fn it_differs_from_a_plain_increment_only_in_its_reply() {
     let plain = cluster.call(1, request(KEY, Operation::Increment(i64::MIN)));
     assert_eq!(failure(cluster.call(1, add(i64::MIN))), failure(plain));
     let plain = cluster.call(1, request("lww", Operation::Increment(1)));
-    assert_eq!(failure(cluster.call(1, request("lww", sums::operation(1)))), failure(plain));
+    assert_eq!(failure(cluster.call(1, request("lww", Operation::Sum(1)))), failure(plain));
 }
 
 /// Without its votes, a round is finished by a rival, or repeated.
@@ -47,7 +46,7 @@ fn rivals_never_get_the_same_number_while_votes_are_lost() {
         for _ in 0..20 {
             let earlier = numbers.iter().copied().max().unwrap_or(0);
             for tag in [1, 2, 3, 1, 2, 3].map(|node| cluster.send(node, add(1))) {
-                match sums::split(cluster.wait(tag)) {
+                match cluster.wait(tag).split_sum() {
                     (_, Some(sum)) => {
                         assert!(sum > earlier && !numbers.contains(&sum), "{sum} in {numbers:?}");
                         numbers.push(sum);
@@ -59,7 +58,7 @@ fn rivals_never_get_the_same_number_while_votes_are_lost() {
             }
         }
         cluster.heal();
-        let (total, done) = (sums::split(cluster.call(1, add(0))).1.unwrap(), numbers.len() as i64);
+        let (total, done) = (cluster.call(1, add(0)).split_sum().1.unwrap(), numbers.len() as i64);
         assert!(done > 60 && (done..=done + unknown).contains(&total), "{total} {done} {unknown}");
         assert!(numbers.iter().all(|it| *it <= total));
     }

@@ -11,7 +11,8 @@
 //! ```
 
 use crate::{Effect, Now};
-use quorate_api::extension::{AskTime, Extension, Time};
+use quorate_api::Message;
+use quorate_api::peer::{AskTime, Time};
 use quorate_strategies::NodeId;
 
 /// Smaller steps are noise, and so are smaller differences between two clocks.
@@ -119,9 +120,7 @@ impl ClockSteps {
             return;
         }
         let (question, before) = (AskTime { asked_us: now.mono_us }, out.len());
-        out.extend(
-            peers.map(|to| Effect::Send { to, message: Extension::AskTime(question).into() }),
-        );
+        out.extend(peers.map(|to| Effect::Send { to, message: Message::AskTime(question) }));
         if out.len() > before {
             self.ask_at_us = now.mono_us + self.pause_us;
             self.pause_us = (2 * self.pause_us).min(MOST_PAUSE_US).min(grace_us / 4);

@@ -388,6 +388,7 @@ impl Connection {
                 (false, Err(Failure::Overloaded { what: what.into() }))
             }
             Reply::Read(answer) => (false, Ok(answer)),
+            Reply::Sum(stored) => (true, Ok(*stored)),
         };
         let job = self.pipeline.item(ticket.number);
         job.may_have_written |= may_have_written;

@@ -122,6 +122,7 @@ pub(super) fn of_request(request: &Request) -> (Role, &[u8]) {
         Operation::Put { .. }
         | Operation::Delete
         | Operation::Increment(_)
+        | Operation::Sum(_)
         | Operation::Set(_)
         | Operation::Atomic(_) => Role::Write,
         // A record can claim any version.

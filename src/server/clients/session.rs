@@ -4,7 +4,7 @@ use crate::access::Caller;
 use crate::budget::{Memory, Permit, Room};
 use crate::net::outbox::Outbox;
 use crate::net::socket::{Socket, Stream};
-use quorate_api::internal::overload::check_share;
+use quorate_api::overload::check_share;
 use quorate_api::trace::Tracing;
 use quorate_api::{Failure, Reply, Request};
 use quorate_wire::TracedReply;
@@ -197,9 +197,12 @@ impl Session {
     pub fn reply(&mut self, tag: u64, is_write: bool, mut reply: TracedReply) {
         self.outstanding = self.outstanding.saturating_sub(1);
         // An atomic update is answered like a read, and has taken effect by now.
-        if matches!(&reply.reply, Reply::Read(it) if !is_write || !it.values.is_empty())
-            && !self.memory.allows_more(Room::Sessions, self.outbox.bytes())
-        {
+        let has_values = match &reply.reply {
+            Reply::Read(it) => !is_write || !it.values.is_empty(),
+            Reply::Sum(it) => !it.values.is_empty(),
+            _ => false,
+        };
+        if has_values && !self.memory.allows_more(Room::Sessions, self.outbox.bytes()) {
             let reason = "this client does not read its replies fast enough".to_string();
             reply.reply = Reply::Failed(match is_write {
                 true => Failure::Refused { acks: 0, needed: 0, reason, maybe_done: true },

@@ -16,15 +16,15 @@ use crate::inbox::Inbound;
 use crate::net::io_threads::Notice;
 use crate::net::socket::{READ_BYTES, Socket, Stream};
 use mio::{Events, Poll, Token};
-use quorate_api::internal::overload::ROUND_US;
+use quorate_api::overload::ROUND_US;
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
 use quorate_protocol::internal::{self, Signal};
 use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_redis::ClientId;
 use quorate_strategies::NodeId;
+use quorate_wire::Unreadable;
 use quorate_wire::frame::Frame;
-use quorate_wire::hello;
 use rustix::event::{PollFd, PollFlags, Timespec};
 use rustix::io::Errno;
 use std::io;
@@ -306,15 +306,17 @@ impl Driver {
         self.peers.check_certificate(place, header.from)?;
         let mut messages = Vec::with_capacity(32);
         while items.next_item()? {
-            match items.rest::<Message>() {
+            match items.message() {
                 Ok(message) => messages.push(message),
-                Err(error) => {
+                Err(Unreadable::Later) => {}
+                Err(Unreadable::Hello(error)) => return Err(error.into()),
+                Err(Unreadable::Other(error)) => {
                     self.state.stats.malformed += 1;
                     tracing::warn!(peer = %header.from, "dropped a message: {error}");
                 }
             }
         }
-        let hello = hello::from_batch(&messages)?;
+        let hello = if let [Message::Hello(it)] = &messages[..] { Some(*it.clone()) } else { None };
         self.note_caller(&header, fingerprint, hello.as_ref())?;
         if let Some(hello) = hello {
             let defaults = hello.node.as_ref().map(|it| it.defaults);

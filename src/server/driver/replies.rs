@@ -84,7 +84,11 @@ impl Driver {
 }
 
 fn bytes(reply: &Reply) -> usize {
-    let Reply::Read(answer) = reply else { return 0 };
+    let answer = match reply {
+        Reply::Read(answer) => answer,
+        Reply::Sum(stored) => stored,
+        _ => return 0,
+    };
     let bytes =
         |it: &Shown| size_of::<Shown>() + it.payload.value.len() + it.payload.content_type.len();
     answer.context.len() + answer.values.iter().map(bytes).sum::<usize>()

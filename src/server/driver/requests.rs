@@ -5,14 +5,13 @@ use crate::clients::waiting::{Pending, Waiter};
 use crate::inbox::Kind;
 use crate::node::shared::SEEKING;
 use bytes::Bytes;
-use quorate_api::internal::overload::{UNFINISHED_WRITES_MAX_BYTES, UnfinishedWrites, write_bytes};
+use quorate_api::overload::{UNFINISHED_WRITES_MAX_BYTES, UnfinishedWrites, write_bytes};
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_protocol::Input;
 use tokio::sync::oneshot;
 
 fn kind_of(request: &Request) -> Kind {
     match request.operation.unguarded() {
-        other if quorate_api::internal::sums::amount(other).is_some() => Kind::Increment,
         Operation::Get | Operation::GetNewest => Kind::Get,
         Operation::Put { .. }
         | Operation::Restore(_)
@@ -21,7 +20,7 @@ fn kind_of(request: &Request) -> Kind {
         | Operation::Guarded(_) => Kind::Put,
         Operation::Scan(_) => Kind::Scan,
         Operation::Delete => Kind::Delete,
-        Operation::Increment(_) => Kind::Increment,
+        Operation::Increment(_) | Operation::Sum(_) => Kind::Increment,
     }
 }
 

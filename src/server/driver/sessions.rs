@@ -4,7 +4,7 @@ use super::Driver;
 use crate::clients::waiting::{Waiter, detach};
 use crate::clients::{Client, Session};
 use crate::node::handle::STOPPING;
-use quorate_api::internal::overload::{check_age, oldest_ms};
+use quorate_api::overload::{check_age, oldest_ms};
 use quorate_api::{Failure, Reply, Request};
 use quorate_redis::ClientId;
 use quorate_wire::frame::{Frame, Kind};

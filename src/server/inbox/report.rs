@@ -1,9 +1,9 @@
 //! What the driver tells of its node, for the status and the metrics.
 
 use bytes::Bytes;
+use quorate_api::Message;
 use quorate_api::cluster::{Agreement, InactiveFeature};
 use quorate_api::jobs::{Cost, Job, Progress};
-use quorate_api::{Message, extension};
 use quorate_protocol::topology::ClusterState;
 use quorate_protocol::{Histogram, Status};
 use quorate_strategies::NodeId;
@@ -14,7 +14,7 @@ pub struct Report {
     pub node: Status,
     pub members: ClusterState,
     pub layout: quorate_protocol::availability::Layout,
-    pub condition: quorate_api::internal::condition::Condition,
+    pub condition: quorate_api::condition::Condition,
     pub agreement: Option<Agreement>,
     pub inactive_features: Vec<InactiveFeature>,
     /// Why most members cannot link to this node.
@@ -92,7 +92,7 @@ impl Sent {
             Message::Heartbeat { .. } => self.heartbeats += 1,
             Message::Gossip { .. } | Message::GossipReply { .. } => self.gossip += 1,
             // The node counts these itself.
-            _ if extension::Kind::of(message) == Some(extension::Kind::Detector) => {}
+            Message::Detector(_) => {}
             _ => self.requests += 1,
         }
     }

@@ -4,7 +4,7 @@ use super::handle::NodeHandle;
 use super::space;
 use crate::inbox::Report;
 use quorate_api::cluster::{NodeInfo, portable_partitioning};
-use quorate_api::internal::condition::Condition;
+use quorate_api::condition::Condition;
 use quorate_config::NodeConfig;
 use quorate_protocol::availability::Witness;
 use quorate_protocol::{Health, MemberChange};

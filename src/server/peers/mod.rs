@@ -29,13 +29,12 @@ use crate::system::faults::Faults;
 use admission::{Mismatch, Own};
 use faulty_link::FaultyLink;
 use quorate_api::cluster::Hello;
-use quorate_api::extension::Class;
+use quorate_api::peer::Class;
 use quorate_api::room::{has_room, size_class};
 use quorate_api::{Header, Message, Refused};
 use quorate_protocol::{Node, Now};
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind};
-use quorate_wire::hello;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use slab::Slab;
@@ -265,7 +264,7 @@ impl Peers {
                 && let Some((socket, _)) = link.socket.as_mut().filter(|it| it.0.is_idle())
             {
                 let mut frame = Batch::new(Kind::Messages);
-                frame.push(&hello::to_message(&node.hello()));
+                frame.push(&Message::Hello(node.hello().into()));
                 stamp(&mut frame);
                 socket.send_first(frame);
                 link.is_introduced = true;

@@ -197,6 +197,7 @@ async fn read_caller(stream: &mut Stream, own: NodeId) -> Option<(NodeId, String
     let frame = frame.filter(|it| it.kind == Kind::Messages)?;
     let ((header, _), mut items) = frame.open::<(Header, u64)>().ok()?;
     let first = items.next_item().ok()?.then(|| items.rest::<Message>())?.ok()?;
-    let node = quorate_wire::hello::from_batch(&[first]).ok()??.node?;
+    let Message::Hello(hello) = first else { return None };
+    let node = hello.node?;
     (header.to == own).then_some((header.from, node.address))
 }

@@ -300,7 +300,7 @@ impl Checker {
                 let ttl_ms = keyspace.and_then(|it| it.ttl_ms);
                 return self.linearizable.sent(bare, self.sent_at(sent), ttl_ms);
             }
-            Operation::Atomic(_) => return,
+            Operation::Atomic(_) | Operation::Sum(_) => return,
             _ => {}
         }
         if !sent.request.operation.is_read() {
@@ -346,7 +346,7 @@ impl Checker {
             self.claims.entry(tag).and_modify(|it| it.level = Level::One);
         }
         *match reply {
-            Reply::Written { .. } | Reply::Read(_) => &mut self.outcomes.done,
+            Reply::Written { .. } | Reply::Read(_) | Reply::Sum(_) => &mut self.outcomes.done,
             Reply::Failed(failure) => match failure.outcome() {
                 Outcome::NotDone => &mut self.outcomes.not_done,
                 Outcome::Unknown => &mut self.outcomes.unknown,
@@ -413,6 +413,7 @@ impl Checker {
                 self.read_newest(world, sent, answer)
             }
             Reply::Read(answer) => self.read(world, sent, answer),
+            Reply::Sum(stored) => self.read(world, sent, stored),
             Reply::Failed(failure) => self.failed(world, sent, failure),
         }
     }

@@ -11,7 +11,7 @@ use quorate_api::{Failure, Operation, Outcome, Reply, RequestId};
 use quorate_protocol::ClientTag;
 use quorate_protocol::internal::{Purpose, coming_owners};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::Record;
+use quorate_strategies::conflict::{Answer, Record};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -318,7 +318,7 @@ impl Recorder {
                 shown.clone(),
                 format!("{node} tells {client} that request #{tag}, “{text}”, is done."),
             ),
-            Reply::Read(_) => {
+            Reply::Read(_) | Reply::Sum(_) => {
                 (shown.clone(), format!("{node} answers request #{tag}, “{text}”, with {shown}."))
             }
         };
@@ -341,7 +341,7 @@ impl Recorder {
         call.ending = Some(Ending { at, calls, token, shown });
         match reply {
             Reply::Written { .. } => self.acknowledge(world, index),
-            Reply::Read(_) => self.check_freshness(world, index, found),
+            Reply::Read(_) | Reply::Sum(_) => self.check_freshness(world, index, found),
             Reply::Failed(_) => {}
         }
     }
@@ -380,8 +380,9 @@ impl Recorder {
         let held = |(id, it): (&NodeId, &Option<Record>)| {
             format!("{id} had {}", reader.versions(it.iter().flat_map(Record::siblings)))
         };
+        let has_values = matches!(reply, Reply::Read(_) | Reply::Sum(_));
         let is_mismatch = matches!(reply, Reply::Failed(Failure::OtherVersion { .. }));
-        if !round.found.is_empty() && (is_mismatch || matches!(reply, Reply::Read(_))) {
+        if !round.found.is_empty() && (is_mismatch || has_values) {
             draft.says += &format!(" {}.", list(round.found.iter().map(held), ""));
         }
         if let Some((phase, counted)) = round.counted.last_key_value() {
@@ -395,7 +396,7 @@ impl Recorder {
                 (Reply::Written { .. }, _) => {
                     format!(" {who} {have} {} it, and its level is {level}.", phase.verb())
                 }
-                (Reply::Read(_), Phase::Repair) => {
+                (_, Phase::Repair) if has_values => {
                     format!(" The reply has waited for the repair of {who}.")
                 }
                 _ => String::new(),
@@ -406,7 +407,7 @@ impl Recorder {
         for record in round.found.values().flatten() {
             let next =
                 merged.as_ref().map_or_else(|| record.clone(), |it| resolver.merge(it, record));
-            if merged.as_ref().is_some_and(|it| it != record) && matches!(reply, Reply::Read(_)) {
+            if merged.as_ref().is_some_and(|it| it != record) && has_values {
                 draft.says += &reader.reason(&Merged::of(merged.as_ref(), Some(record), &next));
             }
             merged = Some(next);
@@ -435,13 +436,13 @@ fn level(world: &World, request: &ClientRequest) -> (String, Option<usize>) {
 
 /// A reply in a few words, and its context token.
 fn outcome(operation: &Operation, reply: &Reply) -> (String, Option<Bytes>, Tone) {
+    let shown = |it: &Answer| {
+        (clipped(&answer_text(operation, it), 200), Some(it.context.clone()), Tone::Good)
+    };
     match reply {
         Reply::Written { context, .. } => ("done".into(), Some(context.clone()), Tone::Good),
-        Reply::Read(answer) => (
-            clipped(&answer_text(operation, answer), 200),
-            Some(answer.context.clone()),
-            Tone::Good,
-        ),
+        Reply::Read(answer) => shown(answer),
+        Reply::Sum(stored) => shown(stored),
         Reply::Failed(failure) => match failure.outcome() {
             Outcome::NotDone => ("not done".into(), None, Tone::Bad),
             Outcome::Unknown => ("unknown".into(), None, Tone::Warn),

@@ -5,7 +5,7 @@ use super::trace::{Kind, clipped, list, quoted};
 use super::versions::Reader;
 use crate::world::World;
 use bytes::Bytes;
-use quorate_api::extension::{Content, Extension};
+use quorate_api::peer::Content;
 use quorate_api::{KeyRequest, Message, Refused, RequestId};
 use quorate_protocol::internal::Purpose;
 use quorate_protocol::storage::SYSTEM_PREFIX;
@@ -341,46 +341,41 @@ fn background(from: NodeId, to: NodeId, message: &Message) -> Meaning {
         Message::InEpoch { .. } => {
             (Kind::Membership, "same epoch".into(), "the answer that it is in that epoch".into())
         }
-        _ => match Extension::decode(message) {
-            Ok(Some(it)) => {
-                role = if matches!(it, Extension::Detector(_)) { Role::SignOfLife } else { role };
-                extension(&it)
-            }
-            _ => {
-                (Kind::Membership, "unknown message".into(), "a message that cannot be read".into())
-            }
-        },
+        _ => {
+            role = if matches!(message, Message::Detector(_)) { Role::SignOfLife } else { role };
+            notice(message)
+        }
     };
     Meaning { kind, name, says: format!("{from} sends {to} {what}."), role, ..Meaning::default() }
 }
 
-fn extension(extension: &Extension) -> (Kind, String, String) {
-    let (kind, name, what) = match extension {
-        Extension::Detector(it) => match &it.content {
+fn notice(message: &Message) -> (Kind, String, String) {
+    let (kind, name, what) = match message {
+        Message::Detector(it) => match &it.content {
             Content::Opaque(bytes) => {
                 let what = format!("a message of its failure detector: {}", quoted(bytes));
                 return (Kind::Heartbeat, format!("detector {}", quoted(bytes)), what);
             }
             _ => (Kind::Heartbeat, "detector", "a message about which failure detector each has"),
         },
-        Extension::Load(_) => (Kind::Heartbeat, "load", "its load, for the selection strategy"),
-        Extension::Probe(_) => (Kind::Heartbeat, "probe", "a request for its load"),
-        Extension::Mark(_) => (Kind::Heartbeat, "mark", "the mark of its latest commit"),
-        Extension::AskTime(_) => (Kind::Heartbeat, "ask time", "a request for its time"),
-        Extension::Time(_) => (Kind::Heartbeat, "time", "its time"),
-        Extension::Hashes(_) => (Kind::AntiEntropy, "hashes", "hashes of records that differ"),
-        Extension::AskBlock(_) => {
+        Message::Load(_) => (Kind::Heartbeat, "load", "its load, for the selection strategy"),
+        Message::Probe(_) => (Kind::Heartbeat, "probe", "a request for its load"),
+        Message::Mark(_) => (Kind::Heartbeat, "mark", "the mark of its latest commit"),
+        Message::AskTime(_) => (Kind::Heartbeat, "ask time", "a request for its time"),
+        Message::Time(_) => (Kind::Heartbeat, "time", "its time"),
+        Message::Hashes(_) => (Kind::AntiEntropy, "hashes", "hashes of records that differ"),
+        Message::AskBlock(_) => {
             (Kind::Membership, "fetch a block", "a request for the records that it must own")
         }
-        Extension::Block(_) => (Kind::Membership, "block", "a block of the records asked for"),
-        Extension::Epoch(_) => (Kind::Membership, "epoch", "the epoch that it is in"),
-        Extension::Offer(_) => (Kind::Membership, "features", "the features that it supports"),
-        Extension::Fenced(_) => (Kind::Membership, "fence", "its progress in fencing a keyspace"),
-        Extension::Vote(_) => (Kind::Membership, "recovery", "its vote in a recovery"),
-        Extension::Intent(_) => (Kind::Membership, "intent", "the change that it will propose"),
-        Extension::Measure(_) => (Kind::Membership, "measure", "a request to measure its ranges"),
-        Extension::Measured(_) => (Kind::Membership, "measured", "the size and load of its ranges"),
-        Extension::Witness(_) => (Kind::Membership, "witness", "word that it knows the epoch"),
+        Message::Block(_) => (Kind::Membership, "block", "a block of the records asked for"),
+        Message::Epoch(_) => (Kind::Membership, "epoch", "the epoch that it is in"),
+        Message::Offer(_) => (Kind::Membership, "features", "the features that it supports"),
+        Message::Fenced(_) => (Kind::Membership, "fence", "its progress in fencing a keyspace"),
+        Message::Vote(_) => (Kind::Membership, "recovery", "its vote in a recovery"),
+        Message::Intent(_) => (Kind::Membership, "intent", "the change that it will propose"),
+        Message::Measure(_) => (Kind::Membership, "measure", "a request to measure its ranges"),
+        Message::Measured(_) => (Kind::Membership, "measured", "the size and load of its ranges"),
+        Message::Witness(_) => (Kind::Membership, "witness", "word that it knows the epoch"),
         _ => (Kind::Membership, "notice", "a notice about the cluster"),
     };
     (kind, name.into(), what.into())

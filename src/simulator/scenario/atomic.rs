@@ -2,9 +2,7 @@
 
 use super::lexer::Quoted;
 use crate::text::format_duration;
-use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Report, Status, Update};
-use quorate_api::internal::sums;
 use quorate_strategies::conflict::Answer;
 
 /// The values of `if=`.
@@ -24,7 +22,6 @@ pub(super) fn text(atomic: &Atomic) -> String {
         Update::Delete => "delete".to_string(),
         Update::Append(value) => format!("append {}", Quoted(value)),
         Update::Add(amount) => format!("add {amount}"),
-        Update::Increment(amount) => format!("increment {amount}"),
         Update::AddFloat(amount) => format!("add_float {}", Quoted(amount)),
         Update::Expire(expiry) => format!("expire{}", expiry_text(*expiry)),
         other => format!("{other:?}"),
@@ -47,11 +44,8 @@ fn expiry_text(expiry: Expiry) -> String {
     }
 }
 
-/// What the answer to an atomic operation says. That of an increment is a read of the new number.
-pub(crate) fn report(operation: &Operation, answer: &Answer) -> Option<Report> {
-    if sums::amount(operation).is_none() {
-        return Report::unpack(answer);
-    }
+/// The reply to a sum, in the terms of an atomic operation.
+pub(crate) fn sum_report(answer: &Answer) -> Option<Report> {
     let sum = &answer.values.first()?.payload.value;
     Some(Report::new(Status::Applied, Some(sum.clone()), sum.len() as u64))
 }

@@ -161,7 +161,7 @@ impl ClientRequest {
             Operation::Put { .. } => "put",
             Operation::Delete => "delete",
             Operation::Scan(_) => "scan",
-            Operation::Atomic(_) => "atomic",
+            Operation::Atomic(_) | Operation::Sum(_) => "atomic",
             Operation::Guarded(_) => "guarded",
             Operation::Restore(_) if self.operation == super::rollback() => "rollback",
             Operation::Restore(_) => "restore",
@@ -199,6 +199,7 @@ impl ClientRequest {
             }
             Operation::Put { value, .. } => format!("{key} {}", Quoted(value)),
             Operation::Increment(amount) => format!("{key} {amount}"),
+            Operation::Sum(amount) => format!("{key} increment {amount}"),
         }
     }
 }

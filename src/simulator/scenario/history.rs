@@ -4,6 +4,7 @@ use super::lexer::Quoted;
 use super::{ClientRequest, atomic};
 use crate::text::format_ms;
 use crate::world::World;
+use quorate_api::atomic::Report;
 use quorate_api::scan::{Entry, Page};
 use quorate_api::{Operation, Outcome, Reply};
 use quorate_protocol::Event;
@@ -141,8 +142,9 @@ fn page_text(page: &Page) -> String {
 pub fn answer_text(operation: &Operation, answer: &Answer) -> String {
     match operation {
         Operation::Scan(_) => page_text(&Page::unpack(answer).unwrap_or_default()),
-        Operation::Atomic(_) => {
-            atomic::report(operation, answer).map(atomic::report_text).unwrap_or_default()
+        Operation::Atomic(_) => Report::unpack(answer).map(atomic::report_text).unwrap_or_default(),
+        Operation::Sum(_) => {
+            atomic::sum_report(answer).map(atomic::report_text).unwrap_or_default()
         }
         _ => {
             let values: Vec<String> =
@@ -172,6 +174,7 @@ fn reply_text(world: &World, request: &ClientRequest, took_us: u64, reply: &Repl
     let outcome = match reply {
         Reply::Written { .. } => format!("done {met} {took}"),
         Reply::Read(answer) => format!("{} {met} {took}", answer_text(&request.operation, answer)),
+        Reply::Sum(stored) => format!("{} {met} {took}", answer_text(&request.operation, stored)),
         Reply::Failed(failure) => {
             let outcome = match failure.outcome() {
                 Outcome::NotDone => "not done",

@@ -287,6 +287,7 @@ impl<O: Observer> Player<O> {
         let token = match reply {
             Reply::Written { context, .. } => Some(context.clone()),
             Reply::Read(answer) => Some(answer.context.clone()),
+            Reply::Sum(stored) => Some(stored.context.clone()),
             Reply::Failed(_) => None,
         };
         if let (Some(name), Some(token)) = (&request.name, token) {

@@ -3,7 +3,7 @@
 use super::{MS, get, put, run};
 use crate::scenario::Script;
 use crate::{Change, Crash, Log, SimOutput, StartOptions, World};
-use quorate_api::internal::condition::Condition;
+use quorate_api::condition::Condition;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Level, Reply, Request};
 use quorate_protocol::availability::{Availability, State, Witness};

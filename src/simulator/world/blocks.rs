@@ -2,7 +2,6 @@
 
 use super::{ProcessEvent, World, index};
 use quorate_api::Message;
-use quorate_api::extension::{Extension, Kind};
 use quorate_config::EngineConfig;
 use quorate_faults::MessageKind;
 use quorate_protocol::internal::{BlockJob, BlockResult, BlockSizes, Signal};
@@ -71,18 +70,16 @@ impl World {
     }
 
     /// Now and then flips a bit among the records of a block, as bad memory would.
-    pub(super) fn maybe_damaged(&mut self, message: Message) -> Message {
+    pub(super) fn maybe_damaged(&mut self, mut message: Message) -> Message {
         let percent = self.files.blocks.damaged_percent;
         if percent > 0
-            && Kind::of(&message) == Some(Kind::Block)
+            && let Message::Block(block) = &mut message
             && self.random.random_range(0..100) < percent
-            && let Ok(Some(Extension::Block(mut block))) = Extension::decode(&message)
         {
             let mut records = block.records.to_vec();
             let at = self.random.random_range(0..records.len());
             records[at] ^= 1 << self.random.random_range(0..8);
             (block.records, self.damaged_blocks) = (records.into(), self.damaged_blocks + 1);
-            return Extension::Block(block).into();
         }
         message
     }

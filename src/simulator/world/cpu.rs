@@ -19,7 +19,7 @@
 
 use super::{ProcessEvent, SimOutput, World, index};
 use crate::network::Packet;
-use quorate_api::internal::overload::{
+use quorate_api::overload::{
     ROUND_US, UNFINISHED_WRITES_MAX_BYTES, UnfinishedWrites, check_age, check_share, write_bytes,
 };
 use quorate_api::{Failure, Reply, Request};

@@ -5,7 +5,6 @@ use super::{ProcessEvent, SimEvent, World, index};
 use crate::network::Packet;
 use crate::text::format_ms;
 use quorate_api::Message;
-use quorate_api::extension::{Class, Kind};
 use quorate_protocol::Timer;
 use quorate_protocol::storage::client_key;
 
@@ -107,12 +106,15 @@ fn describe_message(message: &Message) -> Option<String> {
         Message::Compare { .. } => "compare records".to_string(),
         Message::Records { lacks: true, .. } => "hashes of records that it lacks".to_string(),
         Message::Records { .. } => "hashes of records".to_string(),
-        Message::Topology { .. } if message.class() != Class::Control => {
-            format!("{:?}", Kind::of(message)?)
-        }
-        Message::Heartbeat { .. }
-        | Message::Gossip { .. }
-        | Message::GossipReply { .. }
-        | Message::Topology { .. } => return None,
+        Message::Vote(_) => "Vote".to_string(),
+        Message::Intent(_) => "Intent".to_string(),
+        Message::Measured(_) => "Measured".to_string(),
+        Message::Hashes(_) => "Hashes".to_string(),
+        Message::Load(_) => "Load".to_string(),
+        Message::Probe(_) => "Probe".to_string(),
+        Message::AskBlock(_) => "AskBlock".to_string(),
+        Message::Block(_) => "Block".to_string(),
+        // Those of the class `Control` are always on their way.
+        _ => return None,
     })
 }

@@ -28,7 +28,6 @@ impl World {
     /// Of four requests, one stays as it is, one becomes a quick program, and two slow ones.
     pub(super) fn as_program(&self, node: NodeId, tag: ClientTag, mut request: Request) -> Request {
         if let (Operation::Atomic(atomic), Some(_)) = (&request.operation, self.files.programs)
-            && !matches!(atomic.update, Update::Increment(_))
             && !tag.is_multiple_of(4)
             && self.node(node).is_some_and(|it| it.require(ATOMICS).is_ok())
         {

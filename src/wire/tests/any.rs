@@ -253,7 +253,7 @@ fn about_members() -> impl Strategy<Value = Message> {
             Message::Heartbeat { incarnation, hears, unscheduled }
         }),
         vec(digest, 0..4).prop_map(|digests| Message::Gossip { digests }),
-        bytes().prop_map(|state| Message::Topology { state }),
+        bytes().prop_map(|rest| Message::Epoch([&b"{"[..], &rest].concat().into())),
         (any::<u64>(), bytes()).prop_map(|(epoch, summary)| Message::Compare { epoch, summary }),
         (any::<(u64, u64, u64, bool)>(), bytes()).prop_map(
             |((epoch, start, end, lacks), hashes)| {

@@ -82,7 +82,7 @@ proptest! {
 }
 
 /// Bytes as they are.
-struct Raw(Vec<u8>);
+pub struct Raw(pub Vec<u8>);
 
 impl Codec for Raw {
     fn put(&self, out: &mut Vec<u8>) {

@@ -3,5 +3,6 @@
 
 mod any;
 mod frames;
+mod named;
+mod pinned;
 mod protobuf;
-mod released;

@@ -210,7 +210,7 @@ impl Command {
             Action::Restore { .. } => {}
         }
         Ok(Some(match self.action {
-            Action::Sum(_) => Reply::Read(register.answer()),
+            Action::Sum(_) => Reply::Sum(register.answer().into()),
             _ => Reply::Written { context: register.version.clone(), stand_ins: 0 },
         }))
     }

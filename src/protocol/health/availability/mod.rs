@@ -18,9 +18,9 @@ mod ranges;
 mod sentence;
 
 use quorate_api::Level;
+use quorate_api::condition::Condition;
 use quorate_api::factor::Factor;
 use quorate_api::guarantees::Defaults;
-use quorate_api::internal::condition::Condition;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::loss::Loss;
 use quorate_strategies::partitioning::Placement;

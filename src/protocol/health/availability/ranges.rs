@@ -5,7 +5,7 @@ use crate::cluster::locations::Locations;
 use crate::cluster::quorum::Quorum;
 use crate::cluster::routing::{Owners, Set, overlaps};
 use crate::cluster::tokens::width;
-use quorate_api::internal::condition::Condition;
+use quorate_api::condition::Condition;
 use quorate_api::{Failure, Level};
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,7 +2,7 @@
 
 use super::ranges::Extent;
 use super::{Availability, Fact, Findings, State};
-use quorate_api::internal::condition::Condition;
+use quorate_api::condition::Condition;
 use quorate_strategies::NodeId;
 use std::collections::BTreeSet;
 

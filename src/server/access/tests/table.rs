@@ -104,6 +104,7 @@ fn operations() -> Vec<(Operation, Need)> {
         (Operation::Put { value, content_type, flags: 0, ttl_ms: None }, Write),
         (Operation::Delete, Write),
         (Operation::Increment(1), Write),
+        (Operation::Sum(1), Write),
         (Atomic::new(Update::Add(1)).into(), Write),
         (Operation::GetNewest, Read),
         (Operation::Get.needing(Writes::Lossless), Read),

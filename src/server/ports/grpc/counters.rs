@@ -1,7 +1,6 @@
 //! The gRPC service `Counters`.
 
 use super::{ClientService, encode};
-use quorate_api::internal::sums;
 use quorate_wire::counters_server::Counters;
 use quorate_wire::reply::Outcome;
 use quorate_wire::{Increment, IncrementReply, IncrementRequest, Malformed};
@@ -15,7 +14,7 @@ impl Counters for ClientService {
     ) -> Result<Response<IncrementReply>, Status> {
         let (mut traced, _call) = self.unary(request, decode).await?;
         let mut reply = IncrementReply::default();
-        (traced.reply, reply.value) = sums::split(traced.reply);
+        (traced.reply, reply.value) = traced.reply.split_sum();
         match encode(0, traced).outcome {
             Some(Outcome::Written(written)) => reply.written = Some(written),
             Some(Outcome::Failure(failure)) => reply.failure = Some(failure),
@@ -31,5 +30,5 @@ fn decode(request: IncrementRequest) -> Result<quorate_api::Request, Malformed> 
     let plain =
         quorate_wire::Request { tag: 0, key, operation, level, context, timeout_ms, sloppy };
     let decoded = quorate_wire::decode_request(plain)?;
-    Ok(quorate_api::Request { operation: sums::operation(by), ..decoded })
+    Ok(quorate_api::Request { operation: quorate_api::Operation::Sum(by), ..decoded })
 }

@@ -16,7 +16,6 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use futures_util::StreamExt;
 use quorate_api::guard::Writes;
-use quorate_api::internal::sums;
 use quorate_api::{Operation, Reply, Request, token, ttl};
 use quorate_strategies::conflict::Answer;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -162,7 +161,7 @@ impl Item<'_> {
         match (self.op, has_payload, self.by) {
             (Op::Get, false, None) => Ok(Operation::Get),
             (Op::Delete, false, None) => Ok(Operation::Delete),
-            (Op::Increment, false, Some(by)) => Ok(sums::operation(by)),
+            (Op::Increment, false, Some(by)) => Ok(Operation::Sum(by)),
             (Op::Put, _, None) => self.put(),
             _ => Err(Problem::bad_request(
                 "the fields do not fit `op`: increment needs `by`, and only put takes a value, \

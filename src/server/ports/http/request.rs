@@ -11,7 +11,6 @@ use axum::extract::{Extension, State};
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use quorate_api::internal::sums;
 use quorate_api::{Level, Operation, Reply, Request, token, ttl};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -208,7 +207,7 @@ async fn increment_request(
 ) -> Result<Request, Problem> {
     let query = Query::parse(uri, &["w", "sloppy", "version"])?;
     let IncrementBody { by } = parse(&read(node, body, 1024, 1024).await?, INCREMENT_BODY)?;
-    request(uri, headers, sums::operation(by), query)
+    request(uri, headers, Operation::Sum(by), query)
 }
 
 /// The request for the key of a path. Its context is the query's `version`.

@@ -7,7 +7,6 @@ use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use quorate_api::internal::sums;
 use quorate_api::{Reply, token};
 use quorate_strategies::conflict::{Answer, Payload};
 use quorate_wire::{MemberStatus, StatusReply};
@@ -42,7 +41,7 @@ pub struct Written {
 impl Written {
     /// Takes the reply to a write. None: it has failed.
     pub fn of(reply: Reply) -> Option<Written> {
-        match sums::split(reply) {
+        match reply.split_sum() {
             (Reply::Written { context, stand_ins }, sum) => {
                 Some(Written { context, stand_ins, sum })
             }

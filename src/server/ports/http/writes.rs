@@ -17,7 +17,6 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode};
 use bytes::Bytes;
 use quorate_api::guard::Writes;
-use quorate_api::internal::sums;
 use quorate_api::{Failure, Operation, Reply, Request};
 
 /// An argument of the handlers that change something, but evaluate no condition.
@@ -89,7 +88,7 @@ pub async fn write(
         None => serve(node, request, call).await?,
         Some(Condition::Version(version)) => {
             // An increment replaces nothing, so its version can only be a condition.
-            let is_increment = sums::amount(&request.operation).is_some();
+            let is_increment = matches!(request.operation, Operation::Sum(_));
             let needs = if is_increment { Writes::Conditional } else { Writes::Lossless };
             serve(node, guarded(request, needs, Some(version)), call).await?
         }

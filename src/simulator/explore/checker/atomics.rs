@@ -220,6 +220,7 @@ impl Calls {
             let is_special = matches!(
                 it.sent.request.operation,
                 Operation::Atomic(_)
+                    | Operation::Sum(_)
                     | Operation::Restore(_)
                     | Operation::Put { ttl_ms: Some(_), .. }
             );

@@ -50,7 +50,7 @@ impl Checker {
         let (is_set, order) = (self.is_set(key), (!is_paxos).then(|| self.order(key)));
         self.note([
             (Linearizable, is_paxos),
-            (Atomics, matches!(operation, Operation::Atomic(_))),
+            (Atomics, matches!(operation, Operation::Atomic(_) | Operation::Sum(_))),
             (Ttl, matches!(operation, Operation::Put { ttl_ms: Some(_), .. })),
             (Restore, matches!(operation, Operation::Restore(_))),
             (Counters, order == Some(VersionOrder::Counter)),

@@ -7,7 +7,6 @@ use crate::explore::excuses::Excuse;
 use crate::scenario::SentRequest;
 use crate::world::{Setting, World};
 use bytes::Bytes;
-use quorate_api::internal::sums;
 use quorate_api::keyspace::{Keyspace, Purge};
 use quorate_api::{Failure, Level, Operation, Outcome, Reply};
 use quorate_config::Replication;
@@ -93,8 +92,11 @@ impl Checker {
     pub(super) fn in_keyspace(&self, sent: &SentRequest) -> SentRequest {
         let mut sent = sent.clone();
         // Only a linearizable key tells its new number.
-        let plain = sums::amount(&sent.request.operation).filter(|_| !self.is_linearizable(&sent));
-        sent.request.operation = plain.map_or(sent.request.operation, Operation::Increment);
+        if let Operation::Sum(by) = sent.request.operation
+            && !self.is_linearizable(&sent)
+        {
+            sent.request.operation = Operation::Increment(by);
+        }
         SentRequest { request: sent.request.in_keyspace(&self.config.cluster.keyspaces), ..sent }
     }
 
@@ -304,7 +306,8 @@ impl Checker {
             }
             _ => {}
         }
-        let is_early = matches!(reply, Reply::Read(_)) && self.keyspaces.overlaps_purge(sent, key);
+        let is_early = matches!(reply, Reply::Read(_) | Reply::Sum(_))
+            && self.keyspaces.overlaps_purge(sent, key);
         let excuse = self.cuts.for_good(key).or(is_early.then_some(Excuse::Dropped));
         excuse.filter(|_| has_result(reply)).into_iter().for_each(|why| self.leave_out(sent, why));
         Ok(excuse.is_some())

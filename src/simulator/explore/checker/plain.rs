@@ -8,6 +8,7 @@ use quorate_api::{self as api, Failure, Reply};
 use quorate_checks::linearizable;
 use quorate_checks::{Action, Names, Operation, Outcome, Value, Version};
 use quorate_protocol::ClientTag;
+use quorate_strategies::conflict::Answer;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -40,7 +41,8 @@ impl PlainHistory {
             api::Operation::Get
             | api::Operation::GetNewest
             | api::Operation::Set(_)
-            | api::Operation::Atomic(_) => {
+            | api::Operation::Atomic(_)
+            | api::Operation::Sum(_) => {
                 return Action::Read(Value::NOTHING);
             }
             api::Operation::Increment(by) => return Action::Increment(*by),
@@ -98,15 +100,16 @@ impl PlainHistory {
         let Some(position) = self.positions.get(&tag) else { return };
         let (mut operation, during) = self.operations[*position].clone();
         (operation.ended_us, operation.outcome) = (now_us, Outcome::Done);
+        let mut read = |answer: &Answer| {
+            let shown = answer.values.first();
+            let value = shown.map_or(Value::NOTHING, |shown| checker_value(&shown.payload.value));
+            operation.action = Action::Read(value);
+            operation.version = shown.map(|shown| Version::of(&shown.version.0));
+            self.values.insert(answer.context.clone(), Some(value));
+        };
         match reply {
-            Reply::Read(answer) => {
-                let shown = answer.values.first();
-                let value =
-                    shown.map_or(Value::NOTHING, |shown| checker_value(&shown.payload.value));
-                operation.action = Action::Read(value);
-                operation.version = shown.map(|shown| Version::of(&shown.version.0));
-                self.values.insert(answer.context.clone(), Some(value));
-            }
+            Reply::Read(answer) => read(answer),
+            Reply::Sum(stored) => read(stored),
             Reply::Written { context, .. } => {
                 operation.version = Some(Version::of(context));
                 let new = match operation.action {

@@ -114,6 +114,8 @@ impl Checker {
                 }
                 Ok(())
             }
+            // A set refuses increments.
+            Reply::Sum(_) => Ok(()),
             Reply::Read(answer) => {
                 let view = View {
                     tag: sent.tag,

@@ -13,7 +13,8 @@ impl Generator {
         if !self.chance(75) {
             return;
         }
-        let kinds: [fn(&mut Self) -> Atomic; 3] = [Self::addition, Self::lease, Self::any_atomic];
+        let kinds: [fn(&mut Self) -> Operation; 3] =
+            [Self::addition, |it| it.lease().into(), |it| it.any_atomic().into()];
         let (draw, burst) = (self.pick(&kinds), self.pick(&[1, 2, 4]));
         for statement in std::mem::take(&mut self.body) {
             let is_request = super::is_plain_request(&statement);
@@ -24,7 +25,7 @@ impl Generator {
             // Requests to one node share a round.
             let node = self.node();
             for _ in 0..self.range(1..=burst) {
-                let operation = if self.chance(20) { Operation::Get } else { draw(self).into() };
+                let operation = if self.chance(20) { Operation::Get } else { draw(self) };
                 let mut request = ClientRequest::new(node, key.to_string(), operation);
                 request.timeout_ms = self.chance(10).then(|| self.pick(&[5, 50, 500]));
                 request.background = true;
@@ -33,9 +34,13 @@ impl Generator {
         }
     }
 
-    pub fn addition(&mut self) -> Atomic {
+    pub fn addition(&mut self) -> Operation {
         let amount = self.range(1..=1_000_000) as i64;
-        Atomic::new(if amount % 3 == 0 { Update::Increment(amount) } else { Update::Add(amount) })
+        if amount % 3 == 0 {
+            Operation::Sum(amount)
+        } else {
+            Atomic::new(Update::Add(amount)).into()
+        }
     }
 
     fn holder(&mut self) -> Bytes {

@@ -75,7 +75,7 @@ impl Generator {
             let (node, mut writes) = (self.node(), Vec::new());
             // Those after the first one share its round.
             for _ in 0..self.range(1..=3) {
-                let write = ClientRequest::new(node, key.to_string(), self.addition().into());
+                let write = ClientRequest::new(node, key.to_string(), self.addition());
                 writes.push(ClientRequest { background: true, ..write });
             }
             self.refuse_briefly(pace, writes);

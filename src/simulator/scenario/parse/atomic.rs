@@ -13,6 +13,26 @@ const OPTIONS: [&str; 7] = ["ttl", "at", "if", "equals", "return", "timeout", "r
 impl Parser<'_> {
     pub(super) fn atomic(&mut self) -> Result<ClientRequest, SyntaxError> {
         let mut request = ClientRequest::new(self.node()?, self.bytes("a key")?, Operation::Get);
+        request.operation = if self.peek().is_some_and(|token| token.is("increment")) {
+            self.sum(&mut request)?
+        } else {
+            self.read_modify_write(&mut request)?
+        };
+        request.background = self.peek().is_some_and(|token| token.is("&"));
+        self.at += usize::from(request.background);
+        Ok(request)
+    }
+
+    fn sum(&mut self, request: &mut ClientRequest) -> Result<Operation, SyntaxError> {
+        self.at += 1;
+        let amount = self.amount()?;
+        while let Some((name, token)) = self.pair(&["timeout", "retries"])? {
+            self.option(request, &name, &token)?;
+        }
+        Ok(Operation::Sum(amount))
+    }
+
+    fn read_modify_write(&mut self, request: &mut ClientRequest) -> Result<Operation, SyntaxError> {
         let mut atomic = Atomic::new(self.update()?);
         while let Some((name, token)) = self.pair(&OPTIONS)? {
             match (name.as_str(), &mut atomic.update) {
@@ -28,12 +48,10 @@ impl Parser<'_> {
                 ("equals", _) => atomic.condition = Condition::Equals(token.value.into()),
                 ("return", _) if token.text() == "previous" => atomic.returns_previous = true,
                 ("return", _) => return Err(self.wrong(&token, "previous")),
-                _ => self.option(&mut request, &name, &token)?,
+                _ => self.option(request, &name, &token)?,
             }
         }
-        let background = self.peek().is_some_and(|token| token.is("&"));
-        self.at += usize::from(background);
-        Ok(ClientRequest { operation: atomic.into(), background, ..request })
+        Ok(atomic.into())
     }
 
     fn update(&mut self) -> Result<Update, SyntaxError> {
@@ -44,7 +62,6 @@ impl Parser<'_> {
             "append" => Update::Append(self.bytes("a value")?),
             "add" => Update::Add(self.amount()?),
             "add_float" => Update::AddFloat(self.bytes("a number")?),
-            "increment" => Update::Increment(self.amount()?),
             "expire" => Update::Expire(Expiry::Default),
             _ => return Err(self.wrong(&token, UPDATES)),
         })

@@ -2,7 +2,7 @@
 //! results. It shares no code with the protocol.
 
 use super::Call;
-use crate::scenario::atomic::report;
+use crate::scenario::atomic::sum_report;
 use bytes::Bytes;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Report, Status, Update};
 use quorate_api::{Operation, Reply};
@@ -66,13 +66,16 @@ fn test(condition: &Condition, state: &State, next: Span) -> (bool, bool) {
 
 impl Call {
     fn report(&self) -> Option<Report> {
-        let Some(Reply::Read(answer)) = &self.reply else { return None };
-        report(&self.sent.request.operation, answer)
+        match self.reply.as_ref()? {
+            Reply::Read(answer) => Report::unpack(answer),
+            Reply::Sum(stored) => sum_report(stored),
+            _ => None,
+        }
     }
 
     /// Whether its reply says that it has written nothing.
     pub fn only_observes(&self) -> bool {
-        matches!(self.reply, Some(Reply::Read(_) | Reply::Failed(_)))
+        matches!(self.reply, Some(Reply::Read(_) | Reply::Sum(_) | Reply::Failed(_)))
             && self.report().is_none_or(|it| it.status != Status::Applied)
     }
 
@@ -137,7 +140,7 @@ impl Call {
                 Atomic::new(Update::Put { value: value.clone(), expiry })
             }
             Operation::Delete => Atomic::new(Update::Delete),
-            Operation::Increment(by) => Atomic::new(Update::Increment(*by)),
+            Operation::Increment(by) | Operation::Sum(by) => Atomic::new(Update::Add(*by)),
             Operation::Restore(record) => {
                 return Vec::from_iter(state.value.is_none().then(|| State::of(record)));
             }
@@ -162,10 +165,7 @@ impl Call {
                     .then(|| State { version: Some(context.clone()), ..next })
             }
             Some(_) => {
-                let adds = matches!(
-                    atomic.update,
-                    Update::Add(_) | Update::AddFloat(_) | Update::Increment(_)
-                );
+                let adds = matches!(atomic.update, Update::Add(_) | Update::AddFloat(_));
                 let sum = next.bytes().filter(|_| adds && status == Status::Applied);
                 let value = if atomic.returns_previous { state.bytes() } else { sum };
                 let length = next.bytes().map_or(0, |it| it.len() as u64);
@@ -234,9 +234,10 @@ impl Call {
         Ok(Some(match update {
             Update::Put { value, .. } => value.clone(),
             Update::Append(end) => held.into_iter().chain([end]).flatten().copied().collect(),
-            Update::Add(by) | Update::Increment(by) => {
+            Update::Add(by) => {
                 let before: i64 = number(held)?;
-                let is_strict = matches!(update, Update::Add(_));
+                // An increment also takes a plus sign and leading zeros.
+                let is_strict = matches!(self.sent.request.operation, Operation::Atomic(_));
                 if is_strict && held.is_some_and(|it| *it != before.to_string().as_bytes()) {
                     return Err(Status::NotANumber);
                 }

@@ -6,7 +6,7 @@ use quorate_api::atomic::{Atomic, Condition, Expiry, Report, Status, Update};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Payload, Shown, Version};
 
-type Step = (Atomic, Reply);
+type Step = (Operation, Reply);
 
 fn judge(calls: &Calls) -> Verdict {
     calls.piece(0..u64::MAX, &State::default(), false).judge()
@@ -16,8 +16,8 @@ fn judge(calls: &Calls) -> Verdict {
 fn is_right(skew_ms: u64, steps: &[(u64, Step)]) -> bool {
     let (mut calls, skew) =
         (Calls::default(), Skew { ahead_us: skew_ms * 1_000, ..Skew::default() });
-    for (tag, (ms, (atomic, reply))) in (1..).zip(steps) {
-        let request = ClientRequest::new(NodeId(1), "k", atomic.clone().into());
+    for (tag, (ms, (operation, reply))) in (1..).zip(steps) {
+        let request = ClientRequest::new(NodeId(1), "k", operation.clone());
         calls.sent(&SentRequest { tag, request, context: None, at_us: ms * 1_000 }, ms * 2, None);
         calls.replied(tag, (ms * 1_000 + 500, ms * 2 + 1, skew), reply, None);
     }
@@ -35,7 +35,7 @@ fn reply(is_applied: bool, value: Option<&'static str>, length: u64) -> Reply {
 fn increment(sum: &'static str) -> Step {
     let payload = Payload { value: sum.into(), ..Payload::default() };
     let values = vec![Shown { payload, version: Version(sum.into()) }];
-    (Atomic::new(Update::Increment(1)), Reply::Read(Answer { values, ..Answer::default() }))
+    (Operation::Sum(1), Reply::Sum(Answer { values, ..Answer::default() }.into()))
 }
 
 #[test]
@@ -45,12 +45,12 @@ fn two_increments_with_the_same_number_are_found() {
 }
 
 fn add(sum: &'static str) -> Step {
-    (Atomic::new(Update::Add(1)), reply(true, Some(sum), 1))
+    (Atomic::new(Update::Add(1)).into(), reply(true, Some(sum), 1))
 }
 
 fn acquire(is_granted: bool) -> Step {
     let put = Update::Put { value: "a".into(), expiry: Expiry::AfterMs(100) };
-    (Atomic::new(put).only_if(Condition::Absent), reply(is_granted, None, 1))
+    (Atomic::new(put).only_if(Condition::Absent).into(), reply(is_granted, None, 1))
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn a_second_holder_and_an_overdue_lease_are_found() {
 
 #[test]
 fn an_undone_expiry_is_found_under_any_skew() {
-    let gone = (Atomic::new(Update::Delete), reply(false, None, 0));
+    let gone = (Atomic::new(Update::Delete).into(), reply(false, None, 0));
     for is_free in [true, false] {
         let steps = [(0, acquire(true)), (50, gone.clone()), (60, acquire(is_free))];
         assert_eq!(is_right(60_000, &steps), is_free);

@@ -1,11 +1,11 @@
-//! Frames of released formats keep their bytes and their meaning. A fixture has one frame per line,
-//! and is never regenerated.
+//! The frames of every release keep their bytes and their meaning. A fixture has one frame per
+//! line, and is never regenerated.
 
 use crate::frame::{BadFrame, Batch, Frame, Frames, Kind, single};
 use crate::internal::Question;
 use crate::{
     Ask, Codec, CompactionReport, FactorChange, HotKey, Keyspace, MemberStatus, MembersChange,
-    MembersReply, StatusReply, Told, hello,
+    MembersReply, StatusReply, Told, Unreadable,
 };
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -98,7 +98,7 @@ fn messages() -> Vec<Message> {
         Message::Fetched { id, records: vec![("k".into(), record())], next: None, is_new: true },
         Message::Prepare { request: request(), ballot },
         Message::Accept { request: request(), ballot, record: record() },
-        Message::Topology { state: "{}".into() },
+        Message::Epoch("{}".into()),
         Message::Compare { epoch, summary: "s".into() },
         Message::Records { epoch, range, hashes: "hash".into(), lacks: true },
         Message::Collect { request: request(), hash: 18 },
@@ -282,7 +282,6 @@ fn later_operations() -> Vec<Operation> {
         (Update::Expire(Expiry::Keep), Condition::Extends),
         (Update::Expire(Expiry::AfterMs(3)), Condition::Shortens),
         (Update::Expire(Expiry::AtMs(4)), Condition::ShortensExpiring),
-        (Update::Increment(5), Condition::Always),
     ];
     let atomic = |(update, it)| Atomic::new(update).only_if(it).returning_previous(true).into();
     [Operation::Restore(tombstone()), Operation::Set(set_change()), Operation::GetNewest]
@@ -290,6 +289,30 @@ fn later_operations() -> Vec<Operation> {
         .chain(scans.map(|it| Operation::Scan(Box::new(it))))
         .chain(atomics.map(atomic))
         .collect()
+}
+
+/// The fixture ends with a sum that asks for the previous value, which no node carries out. That
+/// flag is its last byte.
+fn later_operations_line() -> String {
+    let mut operations = later_operations();
+    operations.push(Operation::Sum(5));
+    line(Kind::Requests, 1u64, &operations);
+    let mut sum = Vec::new();
+    operations.pop().unwrap().put(&mut sum);
+    assert_eq!(sum.pop(), Some(0));
+    sum.push(1);
+    assert!(Operation::take(&mut crate::Input::new(sum.clone().into())).is_err());
+    let mut batch = Batch::new(Kind::Requests);
+    operations.iter().for_each(|it| batch.push(it));
+    batch.push(&super::frames::Raw(sum));
+    format!("Requests {:x}\n", Bytes::copy_from_slice(batch.seal(&1u64)))
+}
+
+#[test]
+fn the_reply_to_a_sum_has_the_bytes_of_a_read() {
+    let (_, Reply::Read(answer)) = replies().remove(0) else { panic!("the first is a read") };
+    let [sum, read] = [Reply::Sum(answer.clone().into()), Reply::Read(answer)];
+    assert_eq!(single(Kind::Replies, &sum), single(Kind::Replies, &read));
 }
 
 fn orders() -> [Order; 7] {
@@ -304,7 +327,7 @@ fn orders() -> [Order; 7] {
     ]
 }
 
-/// What format 9 has gained up to 0.4.0. The tests of each extension pin its bytes.
+/// What format 9 has gained up to 0.4.0. `named.rs` pins the messages with a name.
 #[test]
 fn the_frames_of_4d58bf61_are_unchanged() {
     let (name, prefix, conflict) = ("n".into(), "p".into(), Some("c".into()));
@@ -329,7 +352,7 @@ fn the_frames_of_4d58bf61_are_unchanged() {
     };
     let lines = [
         line(Kind::Messages, front(), &later_messages()),
-        line(Kind::Requests, 1u64, &later_operations()),
+        later_operations_line(),
         line(Kind::Requests, 1u64, &[Level::LocalOne, Level::LocalQuorum, Level::EachQuorum]),
         asks.map(|ask| alone(Kind::Ask, ask)).concat(),
         alone(Kind::Told, Told::Compaction(report)),
@@ -351,8 +374,7 @@ const HELLO: &str = r#"{
 #[test]
 fn the_hello_is_unchanged() {
     let own = || serde_json::from_str::<Hello>(HELLO).unwrap();
-    let batch = [hello::to_message(&own())];
-    assert_eq!(hello::from_batch(&batch), Ok(Some(own())));
+    let batch = [Message::Hello(own().into())];
     let lines =
         [line(Kind::Messages, front(), &batch), alone(Kind::Pong, ((NodeId(1), 2u64), own()))];
     assert_eq!(lines.concat(), include_str!("fixtures/format-9-hello.hex"));
@@ -376,8 +398,7 @@ fn a_node_without_frames_is_recognised() {
 proptest! {
     #[test]
     fn a_truncated_hello_is_an_error(length in 0..HELLO.len()) {
-        let state = format!("hello {}", &HELLO[..length]).into();
-        let batch = [Message::Topology { state }];
-        prop_assert!(hello::from_batch(&batch).is_err());
+        let found = super::named::read(format!("hello {}", &HELLO[..length]).as_bytes());
+        prop_assert!(matches!(found, Err(Unreadable::Hello(_))));
     }
 }

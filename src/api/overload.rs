@@ -58,7 +58,9 @@ pub fn write_bytes(request: &Request) -> usize {
         Operation::Restore(record) => record.bytes().len(),
         Operation::Set(change) => change.bytes(),
         Operation::Atomic(atomic) => atomic.operands().iter().map(|it| it.len()).sum(),
-        Operation::Delete | Operation::Increment(_) | Operation::Guarded(_) => 0,
+        Operation::Delete | Operation::Increment(_) | Operation::Sum(_) | Operation::Guarded(_) => {
+            0
+        }
     };
     own + request.key.len() + request.context.as_ref().map_or(0, |it| it.len())
 }
