@@ -2,6 +2,7 @@
 
 use crate::common;
 use crate::common::{Cluster, until_some as until};
+use quorate_api::cluster::Hello;
 use rustix::process::Signal;
 use std::fs;
 use std::io::Write;
@@ -276,7 +277,10 @@ fn each_new_connection_takes_the_place_of_an_idle_one() {
         });
     }
     idle.clear();
-    let ask = quorate_wire::frame::single(quorate_wire::frame::Kind::Ask, &Ask::Status);
+    let ask = quorate_wire::frame::single(
+        quorate_wire::frame::Kind::Ask,
+        &(Ask::Status, Hello::new(None)),
+    );
     idle.extend((0..150).map(|_| std::net::TcpStream::connect(cluster.grpc(1)).unwrap()));
     for stream in idle.iter_mut().rev().take(4) {
         stream.write_all(&ask).unwrap();
@@ -301,7 +305,9 @@ fn connections_that_trickle_lose_their_place_and_refused_clients_learn_why() {
     let (mut grpc, mut put) = (Vec::new(), Command::new(env!("CARGO_BIN_EXE_quorate")));
     put.args(["put", "k", "v", "--cluster", &cluster.grpc(1).to_string()]);
     common::until("a client is told", || {
-        grpc.extend((0..10).map(|_| begin(cluster.grpc(1), &single(Kind::Ping, &()))));
+        grpc.extend(
+            (0..10).map(|_| begin(cluster.grpc(1), &single(Kind::Ping, &Hello::new(None)))),
+        );
         format!("{:?}", put.output()).contains("n1 says: too many connections for 100 open files")
     });
     assert_eq!(cluster.request(1, "GET", "/health/live", &[], b"").status, 200);
@@ -330,7 +336,8 @@ fn idle_clients_stop_neither_a_growing_engine_nor_the_operator() {
         let mut stream = std::net::TcpStream::connect(port).unwrap();
         stream.write_all(said).and_then(|()| stream.read_exact(&mut [0])).map(|()| stream)
     };
-    let _sessions = [(); 70].map(|()| idle(cluster.grpc(1), &single(Kind::Ping, &())));
+    let _sessions =
+        [(); 70].map(|()| idle(cluster.grpc(1), &single(Kind::Ping, &Hello::new(None))));
     let _http =
         [(); 35].map(|()| idle(cluster.http(1), b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"));
     let mut repair = Command::new(env!("CARGO_BIN_EXE_quorate"));
@@ -596,8 +603,62 @@ fn forbidden_orders_are_not_read_and_long_questions_are_refused() {
     let settings = format!("{{\"replicas\": \"{}\"}}", "\u{7f}".repeat(60_000));
     let join = Some(Default::default());
     let change = quorate_wire::MembersChange { join, settings, ..Default::default() };
-    let told = answer(cluster.grpc(1), &single(Kind::Ask, &quorate_wire::Ask::Members(change)));
+    let question = (quorate_wire::Ask::Members(change), Hello::new(None));
+    let told = answer(cluster.grpc(1), &single(Kind::Ask, &question));
     assert!(told.contains("the settings of the new node") && told.len() < 2048);
+}
+
+#[test]
+fn callers_and_peers_before_0_4_0_are_refused_and_change_nothing() {
+    use quorate_api::{Header, Message, order::Order};
+    use quorate_strategies::NodeId;
+    use quorate_wire::Ask;
+    use quorate_wire::frame::{Batch, Kind, single};
+    use std::io::Read;
+    let cluster = Cluster::start(2, "{replication: {n: 2}}");
+    let old = Hello { version: "0.3.0".into(), features: Default::default(), ..Hello::new(None) };
+    let order = Some(Order::NameDataCenter { name: "east".into() }.into());
+    let status = || cluster.request(1, "GET", "/v1/status", &[], b"").json();
+    let (from, to, fingerprint) = (NodeId(2), NodeId(1), fingerprint(&cluster));
+    let (epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes) = Default::default();
+    let header =
+        Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes };
+    let batch = |message: Message| {
+        let mut batch = Batch::new(Kind::Messages);
+        batch.push(&message);
+        batch.seal(&(header, fingerprint)).to_vec()
+    };
+    for frame in [
+        single(Kind::Ping, &()),
+        single(Kind::Ping, &old),
+        single(Kind::Ask, &Ask::Status),
+        single(Kind::Ask, &(Ask::Status, Hello { order, ..old.clone() })),
+        batch(Message::Hello(old.clone().into())),
+        batch(Message::Gossip { digests: Vec::new() }),
+    ] {
+        let (mut stream, mut said) =
+            (std::net::TcpStream::connect(cluster.grpc(1)).unwrap(), vec![]);
+        stream.set_read_timeout(Some(std::time::Duration::from_secs(30))).unwrap();
+        stream.write_all(&frame).and_then(|()| stream.read_to_end(&mut said)).unwrap();
+        let said = String::from_utf8_lossy(&said);
+        assert!(said.contains("roll to 0.4.0 first, or stop all nodes"), "{said}");
+    }
+    assert!(!status().to_string().contains("east"));
+    assert!(put(&cluster, 1, "/v1/kv/k?level=all", "v").status < 300);
+}
+
+fn fingerprint(cluster: &Cluster) -> u64 {
+    use quorate_wire::frame::{Frames, Kind, single};
+    use quorate_wire::{Ask, Told};
+    let (mut stream, mut said) = (std::net::TcpStream::connect(cluster.grpc(1)).unwrap(), vec![]);
+    stream.write_all(&single(Kind::Ask, &(Ask::Status, Hello::new(None)))).unwrap();
+    std::io::Read::read_to_end(&mut stream, &mut said).unwrap();
+    let mut frames = Frames::default();
+    frames.room().extend_from_slice(&said);
+    match frames.next_frame().unwrap().unwrap().open().unwrap().0 {
+        Told::Status(status) => status.fingerprint,
+        other => panic!("{other:?}"),
+    }
 }
 
 #[test]

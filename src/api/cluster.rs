@@ -3,9 +3,10 @@
 //! Every connection begins with a [`Hello`]. These types travel as JSON, and readers ignore unknown
 //! fields, so a release can add optional ones.
 //!
-//! Any other change of a message or a stored format is a feature. Add its name to [`FEATURES`], and
-//! guard its use with `Node::require` or `Client::require`. The members activate it once they all
-//! support it. From then on, a release without it can neither link to them nor open their data.
+//! Any other change of a message or a stored format is a feature. Add its name to [`FEATURES`] and
+//! to `SINCE_0_4_0`, and guard its use with `Node::require` or `Client::require`. The members
+//! activate it once they all support it. From then on, a release without it can neither link to
+//! them nor open their data.
 
 use crate::atomic::ATOMICS;
 use crate::factor::Factor;
@@ -89,6 +90,21 @@ pub const FEATURES: &[&str] = &[
     SUMS,
 ];
 
+/// The features that 0.4.0 lacks. That is the oldest release to which this one talks.
+const SINCE_0_4_0: &[&str] = &[crate::guard::GUARDS];
+
+/// The program at the other end is of a release before 0.4.0.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "quorate {} cannot talk to {}; use clients of 0.4.0 or later, and roll to 0.4.0 first, or stop \
+     all nodes to upgrade them",
+    env!("CARGO_PKG_VERSION"),
+    version.as_deref().unwrap_or("a release without a hello")
+)]
+pub struct TooOld {
+    pub version: Option<String>,
+}
+
 /// Names of features, including those that only later releases know.
 pub type Features = BTreeSet<String>;
 
@@ -99,7 +115,6 @@ pub fn supported_features() -> Features {
 
 /// How a node or a client introduces itself.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Hello {
     /// The release, for display. Decisions depend on formats and features only.
     pub version: String,
@@ -120,21 +135,20 @@ pub struct Hello {
     /// The advertised address of the member that is to answer, if the client cannot reach it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forward_to: Option<String>,
-    /// None: a client, or a node of a release before 0.3.0.
+    /// None: a client.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<Box<NodeInfo>>,
-    /// With a client's question for the status: what the node is to do before it answers. A release
-    /// without [`Order::feature`] only answers. The feature [`COMMANDS`] makes it unnecessary.
+    /// Only read. 0.4.0 sends an order here, with a question for the status, until the feature
+    /// [`COMMANDS`] is active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Box<Order>>,
-    /// The traces that a client wants. A release before 0.3.0 sends none.
+    /// The traces that a client wants.
     #[serde(default, skip_serializing_if = "Tracing::is_off")]
     pub tracing: Tracing,
 }
 
 /// What a node says about itself.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct NodeInfo {
     /// Its advertised gRPC address.
     pub address: String,
@@ -260,21 +274,14 @@ impl Hello {
         }
     }
 
-    /// Stands for a program that sends frames but no hello.
-    pub fn legacy() -> Hello {
-        let version = "0.1.0".to_string();
-        Hello {
-            version,
-            formats: [9].into(),
-            features: Features::new(),
-            agreement: None,
-            token: None,
-            forward_to: None,
-            founding_factor: None,
-            node: None,
-            order: None,
-            tracing: Tracing::Off,
-        }
+    /// Decides whether a program may talk to this one. `hello` is None if it has sent none.
+    ///
+    /// # Errors
+    /// If it lacks a feature of 0.4.0.
+    pub fn check_release(hello: Option<&Hello>) -> Result<&Hello, TooOld> {
+        let required = || FEATURES.iter().filter(|it| !SINCE_0_4_0.contains(it));
+        let recent = hello.filter(|hello| required().all(|it| hello.features.contains(*it)));
+        recent.ok_or_else(|| TooOld { version: hello.map(|it| it.version.clone()) })
     }
 
     /// The replication factor in effect. None: the status has it, as a plain number.
@@ -593,5 +600,23 @@ impl InactiveFeature {
             (true, false) => start,
             (true, true) => "it activates once all members are ready and no ranges move".into(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A new feature that is missing from `SINCE_0_4_0` would shut that release out.
+    #[test]
+    fn only_the_features_of_0_4_0_are_required() {
+        let names = "atomics blocks bounded_scans cluster_state commands disks folding \
+            keyspace_changes keyspaces maintenance partial_scans probes racks rebalancing recovery \
+            redis replication scans stripping sums";
+        let features = Features::from_iter(names.split(' ').map(String::from));
+        let mut hello = Hello { features, ..Hello::new(None) };
+        assert!(Hello::check_release(Some(&hello)).is_ok());
+        hello.features.remove(SUMS);
+        assert!(Hello::check_release(Some(&hello)).is_err() && Hello::check_release(None).is_err());
     }
 }

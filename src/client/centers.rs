@@ -5,7 +5,6 @@ use super::routing::{NoRoute, Preference, Routing};
 use super::{Client, ClientError, Route};
 use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
-use quorate_api::{Failure, Level};
 use quorate_strategies::NodeId;
 use quorate_wire::{Ask, FactorChange};
 use std::collections::BTreeSet;
@@ -87,19 +86,6 @@ impl Routing {
     fn center(&self, id: NodeId) -> &str {
         let members = &self.layout.topology.members;
         members.binary_search_by_key(&id, |it| it.id).map_or("", |at| &members[at].data_center)
-    }
-
-    /// Replaces a level that some member cannot read, if an older one means the same.
-    #[inline]
-    pub fn adapt(&self, level: &mut Option<Level>) -> Result<(), Failure> {
-        if let Some(new) = level.filter(|it| !self.layout.knows_centers && *it != it.plain()) {
-            if self.centers().len() > 1 {
-                let why = format!("level {new} needs the inactive feature `{REPLICATION}`");
-                return Err(Failure::Invalid(why));
-            }
-            *level = Some(new.plain());
-        }
-        Ok(())
     }
 
     /// Like [`Routing::pick`], within one data centre.

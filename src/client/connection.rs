@@ -559,6 +559,7 @@ async fn open<'a>(connection: &'a Connection, of: &SessionContext) -> io::Result
     if kind != Kind::Pong || !is_expected || node.1 != of.fingerprint {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
+    Hello::check_release(Some(&hello)).map_err(io::Error::other)?;
     own.common_format(&hello).map_err(io::Error::other)?;
     Ok(Exchange::new(connection, stream, frames))
 }

@@ -476,7 +476,7 @@ impl Shared {
     fn dispatch(
         &self,
         tag: u64,
-        mut request: Request,
+        request: Request,
         route: Route,
         avoid: Option<NodeId>,
         sink: &Arc<dyn Sink>,
@@ -486,9 +486,6 @@ impl Shared {
             return self.refuse(Refusal { tag, sink: sink.clone(), node: NodeId(0), failure });
         }
         let routing = self.routing.load();
-        if let Err(failure) = routing.adapt(&mut request.level) {
-            return self.refuse(Refusal { tag, sink: sink.clone(), node: NodeId(0), failure });
-        }
         let now_us = self.clock.now_us();
         let turn = usize::from(self.first_turn) + (now_us / TURN_US) as usize;
         let preference = Preference { avoid, turn: connection::is_small(&request).then_some(turn) };

@@ -9,7 +9,7 @@ impl Client {
     /// Reads only the sibling with the latest timestamp. The context covers all siblings.
     ///
     /// # Errors
-    /// As with [`Client::get`]. A node of release 0.1.0 rejects the request as invalid.
+    /// As with [`Client::get`].
     pub async fn get_newest(&self, key: Bytes, options: &CallOptions) -> Result<Answer, Failure> {
         self.read(key, Operation::GetNewest, options).await
     }

@@ -38,8 +38,7 @@ impl Client {
             let why = format!("its release lacks the feature `{}`; upgrade it", order.feature());
             return Err(ClientError::Refused { node, why });
         };
-        let command = (order, fittest.hello.agreement.as_ref());
-        let (connector, question) = (&self.shared.connector, (&Ask::Status, Some(command)));
+        let (connector, question) = (&self.shared.connector, &Ask::Order(order.clone().into()));
         let routing = self.shared.routing.load_full();
         let address = routing.node(node).map_or(&own.address[..], |it| it.address());
         match tasks::exchange(connector, address, question, CREATION_LIMIT).await {

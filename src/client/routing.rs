@@ -3,7 +3,6 @@
 use super::connection::Connection;
 use super::{ClientError, Description, Route};
 use quorate_api::Failure;
-use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
 use quorate_api::placement::PlacementState;
 use quorate_strategies::guard::caught;
@@ -84,8 +83,6 @@ pub(super) struct ClusterLayout {
     state: PlacementState,
     /// How many the cluster has had.
     pub recoveries: usize,
-    /// Whether all members can read the levels of data centres.
-    pub knows_centers: bool,
     /// Ascending by id, like the topology's members.
     pub addresses: Vec<(NodeId, String)>,
 }
@@ -114,11 +111,9 @@ impl ClusterLayout {
             owners().map(|member| (NodeId(member.id), member.grpc.clone())).collect();
         addresses.sort();
         let factor = hello.factor().unwrap_or(Factor::Total(status.replicas as usize));
-        let has = |name| hello.agreement.as_ref().is_some_and(|it| it.features.contains(name));
         let [state, _] = hello.placement_states();
         Ok(ClusterLayout {
             state,
-            knows_centers: matches!(factor, Factor::PerCenter(_)) || has(REPLICATION),
             recoveries: hello.recoveries().len(),
             topology,
             partitioning,

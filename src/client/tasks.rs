@@ -6,14 +6,12 @@ use super::routing::{ClusterLayout, Node, Routing};
 use super::{ClientError, Description, Options, Shared, socket};
 use bytes::Bytes;
 use quorate_api::Reply;
-use quorate_api::cluster::{Agreement, Hello};
-use quorate_api::order::Order;
+use quorate_api::cluster::Hello;
 use quorate_security::Connector;
 use quorate_strategies::NodeId;
 use quorate_strategies::registry::lacking;
 use quorate_wire::frame::{Frame, Frames, Kind};
-use quorate_wire::internal::Question;
-use quorate_wire::{Ask, StatusReply, Told};
+use quorate_wire::{Ask, Question, StatusReply, Told};
 use std::cmp::Reverse;
 use std::io;
 use std::net::SocketAddr;
@@ -180,7 +178,7 @@ pub(super) async fn first_status(
     timeout: Duration,
 ) -> Result<Description, ClientError> {
     let asked = seeds.iter().map(async |seed| {
-        (seed, exchange(connector, &seed.to_string(), (&Ask::Status, None), timeout).await)
+        (seed, exchange(connector, &seed.to_string(), &Ask::Status, timeout).await)
     });
     let (mut tried, mut found) = (Vec::new(), Vec::new());
     let mut refusal: Option<ClientError> = None;
@@ -297,27 +295,22 @@ pub(super) async fn ask(
     question: &Ask,
     timeout: Duration,
 ) -> Result<(Told, Hello), String> {
-    exchange(connector, address, (question, None), timeout).await.map_err(|error| error.to_string())
+    exchange(connector, address, question, timeout).await.map_err(|error| error.to_string())
 }
-
-/// An order, and the agreement of the cluster that gets it.
-type Command<'a> = (&'a Order, Option<&'a Agreement>);
 
 /// If the node refuses the connection, the error holds a [`ClientError::Refused`]. If its status
 /// needs a strategy that this program lacks, it holds a [`ClientError::BadStatus`].
 pub(super) async fn exchange(
     connector: &Connector,
     address: &str,
-    (question, command): (&Ask, Option<Command<'_>>),
+    question: &Ask,
     timeout: Duration,
 ) -> io::Result<(Told, Hello)> {
     let mut stream = connector.connect(address, None, timeout).await?;
     let answer = async {
         let mut hello = connector.hello();
         hello.forward_to = connector.is_indirect().then(|| address.to_string());
-        let (order, agreement) = command.unzip();
-        let question = Question { ask: question.clone(), order: order.cloned(), hello };
-        stream.send(&question.encode(agreement.flatten())).await?;
+        stream.send(&Question { ask: question.clone(), hello }.encode()).await?;
         let frame = socket::receive(&mut stream, &mut Frames::default()).await?;
         match frame.kind {
             Kind::End => Err(
@@ -329,7 +322,10 @@ pub(super) async fn exchange(
                 },
             ),
             kind => match (Frame { kind, body: frame.body.clone() }).open::<(Told, Hello)>() {
-                Ok((answer, _)) => Ok(answer),
+                Ok(((told, hello), _)) => {
+                    Hello::check_release(Some(&hello)).map_err(io::Error::other)?;
+                    Ok((told, hello))
+                }
                 Err(malformed) => Err(lacking_in(frame).map_or(malformed.into(), io::Error::other)),
             },
         }

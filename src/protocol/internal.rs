@@ -56,8 +56,6 @@ pub struct Disk {
     pub agreement: Option<Agreement>,
     /// None: no node has run on it.
     pub marks: Option<Marks>,
-    /// What [`Node::export_summary`] returned, if the records have not changed since.
-    pub summary: Option<Vec<u8>>,
     /// Whether each commit is synchronised without being asked to.
     pub suits_paxos: bool,
     pub space: Space,
@@ -146,8 +144,6 @@ pub enum Task {
     KeepFence,
     /// The folder is no longer [blank](Disk::is_blank).
     KeepAdmission,
-    /// [`Disk::summary`] is damaged, or of other settings. The node builds a new one.
-    ReportSummary,
 }
 
 /// Starts a node, with its first effects.

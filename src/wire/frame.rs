@@ -24,9 +24,6 @@ use twox_hash::XxHash3_64;
 /// The format in which every connection begins. Another one needs a hello of both sides.
 pub const FORMAT: u8 = 9;
 
-/// Stands for the release without frames, which answers them with HTTP/2.
-const GRPC_ONLY: u8 = 0;
-
 /// How every frame begins. HTTP/2 begins with `PRI`, and TLS with the byte 22, so one port can
 /// serve all.
 pub const MAGIC: [u8; 2] = *b"qr";
@@ -99,7 +96,7 @@ pub enum BadFrame {
          `grpc`?"
     )]
     NoFrame(String),
-    #[error("{}", other_format(*.0))]
+    #[error("frames of format {0}, and this version of quorate reads format {FORMAT}")]
     OtherFormat(u8),
     #[error("frames of kind {0}, which this version of quorate does not know")]
     OtherKind(u8),
@@ -107,15 +104,6 @@ pub enum BadFrame {
     TooLong(usize, usize),
     #[error("a frame was corrupted in transit")]
     Damaged,
-}
-
-fn other_format(found: u8) -> String {
-    match found {
-        GRPC_ONLY => "it speaks only gRPC, as nodes of release bdc3949 do; use that release's \
-                      command line, or stop all nodes and restart them with this release"
-            .to_string(),
-        _ => format!("frames of format {found}, and this version of quorate reads format {FORMAT}"),
-    }
 }
 
 impl From<BadFrame> for io::Error {
@@ -301,10 +289,6 @@ impl Frames {
     pub fn next_frame_up_to(&mut self, most: usize) -> Result<Option<Frame>, BadFrame> {
         let given = self.buffer.len().min(MAGIC.len());
         if self.buffer[..given] != MAGIC[..given] {
-            // An HTTP/2 server begins with SETTINGS (type 4) on stream 0: RFC 9113, section 3.4.
-            if let [0, _, _, 4, 0, 0, 0, 0, 0, ..] = self.buffer[..] {
-                return Err(BadFrame::OtherFormat(GRPC_ONLY));
-            }
             let found = &self.buffer[..self.buffer.len().min(HEADER_BYTES)];
             return Err(BadFrame::NoFrame(found.escape_ascii().to_string()));
         }

@@ -32,9 +32,8 @@ pub mod frame;
 #[rustfmt::skip]
 mod generated;
 mod hello;
-#[doc(hidden)]
-pub mod internal;
 mod named;
+mod question;
 mod scans;
 mod tables;
 #[cfg(test)]
@@ -46,6 +45,7 @@ pub use codec::{Codec, Input};
 pub use convert::{Malformed, decode_reply, decode_request, encode_reply, encode_request};
 pub use generated::*;
 pub use named::Unreadable;
+pub use question::Question;
 pub use scans::{decode_bounded_scan, decode_scan, encode_page};
 pub use tables::{Ask, Told};
 pub use traces::TracedReply;

@@ -11,6 +11,7 @@ use crate::{
 };
 use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
 use quorate_api::guard::{Guarded, Writes};
+use quorate_api::order::Order;
 use quorate_api::scan::ListRequest;
 use quorate_api::{
     Ballot, Digest, Failure, Header, KeyRequest, LastHeard, Level, MemberState, Message, Operation,
@@ -106,6 +107,8 @@ pub enum Ask {
     },
     /// The answer is the status, once the keyspace is active.
     CreateKeyspace(Keyspace),
+    /// The answer is the status, once the members have agreed on it.
+    Order(Box<Order>),
 }
 
 /// The answer to an [`Ask`].
@@ -360,6 +363,7 @@ enums! {
         5 Scrub,
         90 Compact { start },
         50 CreateKeyspace(keyspace),
+        200 Order(order),
     }
     Told {
         1 Status(status),

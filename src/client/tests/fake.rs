@@ -114,11 +114,14 @@ impl Fake {
         let mut frames = Frames::default();
         loop {
             let frame = crate::socket::receive(&mut stream, &mut frames).await?;
+            let hello = quorate_api::cluster::Hello::new(None);
             let answer = match frame.kind {
-                Kind::Ping => single(Kind::Pong, &(self.status.id, self.status.fingerprint)),
+                Kind::Ping => {
+                    single(Kind::Pong, &((self.status.id, self.status.fingerprint), hello))
+                }
                 Kind::Ask => match frame.open::<Ask>()?.0 {
-                    Ask::Status => single(Kind::Told, &Told::Status(self.status.clone())),
-                    _ => single(Kind::Told, &Told::Refused("a fake".to_string())),
+                    Ask::Status => single(Kind::Told, &(Told::Status(self.status.clone()), hello)),
+                    _ => single(Kind::Told, &(Told::Refused("a fake".to_string()), hello)),
                 },
                 _ => self.replies(frame)?,
             };

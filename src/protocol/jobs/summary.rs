@@ -14,8 +14,8 @@
 
 pub mod journal;
 mod pass;
-mod saved;
 mod scrub;
+mod terms;
 
 use crate::Settings;
 use crate::cluster::routing::Routing;

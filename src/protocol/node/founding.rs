@@ -156,13 +156,14 @@ impl Seeker {
     }
 
     /// A node in this epoch has opened a link to this node's id.
-    pub fn called(&mut self, caller: NodeId, epoch: u64, fingerprint: u64, hello: &Hello) {
-        if !is_established(epoch, hello.agreement.as_ref()) {
+    pub fn called(&mut self, caller: NodeId, epoch: u64, fingerprint: u64, hello: Option<&Hello>) {
+        if !is_established(epoch, hello.and_then(|it| it.agreement.as_ref())) {
             return;
         }
-        let id = hello.cluster_id().unwrap_or(fingerprint);
+        let id = hello.and_then(Hello::cluster_id).unwrap_or(fingerprint);
         if [id, fingerprint].contains(&self.cluster_id.unwrap_or(self.fingerprint)) {
-            self.callers.insert(caller, hello.node.as_ref().map(|it| it.address.clone()));
+            let node = hello.and_then(|it| it.node.as_ref());
+            self.callers.insert(caller, node.map(|it| it.address.clone()));
             return;
         }
         self.foreign.insert((caller, id), self.listened_us);

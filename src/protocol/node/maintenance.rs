@@ -29,21 +29,6 @@ impl Node {
         self.backlog.due_bytes()
     }
 
-    /// The summary of its records, for [`Node::import_summary`] at the next start. Call it after
-    /// the last step. It is valid only if all saves succeed, and the disk does not change until
-    /// then.
-    pub fn export_summary(&self) -> Option<Vec<u8>> {
-        self.summary
-            .encode(&self.settings, self.keyspaces.locks())
-            .filter(|_| !self.replica.read_only && !self.replica.is_loading())
-    }
-
-    /// Spares the node a pass through its records. Call it after [`Node::negotiate`], and before
-    /// the first step. False: it is damaged, or of other settings.
-    pub fn import_summary(&mut self, saved: &[u8]) -> bool {
-        self.summary.decode(&self.settings, self.keyspaces.locks(), saved).is_some()
-    }
-
     /// Lets each job take its turn at a judgement.
     pub(super) fn tend_jobs(&mut self, now: Now, out: &mut Vec<Effect>) {
         self.jobs.is_judging = true;

@@ -26,9 +26,6 @@ impl Node {
         node.found_keyspaces(&disk.founding);
         node.negotiate(features, disk.fingerprint, disk.agreement);
         node.declare_keyspaces(declared, disk.suits_paxos);
-        if disk.summary.is_some_and(|it| !node.import_summary(&it)) {
-            out.tasks.push(Task::ReportSummary);
-        }
         if disk.is_fenced {
             node.fence();
             out.tasks.push(Task::KeepFence);

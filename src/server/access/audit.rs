@@ -20,6 +20,7 @@ pub fn describe(ask: &Ask) -> String {
         Ask::Status => "status".into(),
         Ask::Repair => "cluster repair".into(),
         Ask::Scrub => "cluster scrub".into(),
+        Ask::Order(order) => order.to_string(),
         Ask::Compact { .. } => "cluster compact".into(),
         Ask::Hints { pause: true } => "hints pause".into(),
         Ask::Hints { pause: false } => "hints resume".into(),

@@ -281,10 +281,6 @@ impl Caller {
         self.check(rules::of_ask(ask), format_args!("{}", audit::describe(ask)))
     }
 
-    pub fn check_order(&self, order: &quorate_api::order::Order) -> Result<(), Denied> {
-        self.check(Rule::Admin, format_args!("{order}"))
-    }
-
     /// None: a node, or anyone if access control is off.
     pub fn user(&self) -> Option<String> {
         self.login.as_ref().map(|login| login.name.to_string())

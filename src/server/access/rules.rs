@@ -78,7 +78,6 @@ pub(super) const ROUTES: &[(&str, &str, Rule)] = &[
     ("RPC", "/quorate.v1.Replication/SetFactor", Rule::Admin),
     ("RPC", "/quorate.v1.Compaction/Compact", Rule::Admin),
     ("RPC", "/quorate.v1.Founding/Init", Rule::Admin),
-    ("RPC", "/quorate.v1.Peer/Link", Rule::User),
 ];
 
 fn find(method: &str, path: &str) -> Option<Rule> {
@@ -106,7 +105,8 @@ pub(super) fn of_ask(ask: &Ask) -> Rule {
         | Ask::Hints { .. }
         | Ask::Scrub
         | Ask::Compact { start: true }
-        | Ask::CreateKeyspace(_) => Rule::Admin,
+        | Ask::CreateKeyspace(_)
+        | Ask::Order(_) => Rule::Admin,
     }
 }
 

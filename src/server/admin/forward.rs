@@ -5,8 +5,7 @@ use crate::node::handle::{NodeHandle, STOPPING};
 use quorate_api::cluster::Hello;
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frames, Kind};
-use quorate_wire::internal::Question;
-use quorate_wire::{Ask, Told};
+use quorate_wire::{Ask, Question, Told};
 use std::io;
 use std::time::Duration;
 
@@ -40,15 +39,14 @@ pub async fn exchange(
     question: Question,
 ) -> io::Result<(Told, Hello)> {
     let limit = match question.ask {
-        _ if question.order.is_some() => CREATION_LIMIT,
         Ask::Status => STATUS_LIMIT,
-        Ask::CreateKeyspace(_) => CREATION_LIMIT,
+        Ask::CreateKeyspace(_) | Ask::Order(_) => CREATION_LIMIT,
         _ => ORDER_LIMIT,
     };
     let exchange = async {
         let mut stream =
             node.security.connector().connect(address, Some(id), CONNECT_LIMIT).await?;
-        stream.send(&question.encode(node.shared.hello().agreement.as_ref())).await?;
+        stream.send(&question.encode()).await?;
         receive(&mut stream, &mut Frames::default(), None).await
     };
     let frame = tokio::time::timeout(limit, exchange).await??;

@@ -49,8 +49,7 @@ const SETTLE_LIMIT: Duration = Duration::from_secs(10);
 pub struct Applicant {
     #[serde(flatten)]
     pub layout: Layout,
-    #[serde(default = "Hello::legacy")]
-    pub hello: Hello,
+    pub hello: Option<Hello>,
 }
 
 /// A node that has left hears nobody, so it would call all others down.
@@ -263,11 +262,13 @@ fn check_applicant(
         Status::invalid_argument(format!("the settings of the new node: {error}"))
     })?;
     let own = node.shared.hello();
-    own.common_format(&theirs.hello).map_err(Status::invalid_argument)?;
-    let supported = check_features(&own, id, &theirs.hello);
+    let hello = Hello::check_release(theirs.hello.as_ref());
+    let hello = hello.map_err(|why| Status::invalid_argument(why.to_string()))?;
+    own.common_format(hello).map_err(Status::invalid_argument)?;
+    let supported = check_features(&own, id, hello);
     supported.map_err(|why| Status::invalid_argument(why.to_string()))?;
     let file = &theirs.layout.shared;
-    let conflict = match (&own.agreement, &theirs.hello.node) {
+    let conflict = match (&own.agreement, &hello.node) {
         (Some(agreed), Some(info)) => file.mismatch(&agreed.settings).or_else(|| {
             let keyspaces = agreed.settings.all_keyspaces();
             let (conflict, factor) =

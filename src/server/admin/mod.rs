@@ -6,5 +6,4 @@ pub mod forward;
 pub mod founding;
 pub mod keyspaces;
 pub mod members;
-pub mod older_callers;
 pub mod questions;

@@ -1,6 +1,6 @@
 //! Answers the question with which a connection of frames begins: a status, or an order.
 
-use super::{members, older_callers};
+use super::members;
 use crate::access::Caller;
 use crate::inbox::Inbound;
 use crate::node::handle::{NodeHandle, STOPPING};
@@ -10,8 +10,7 @@ use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::order::Order;
 use quorate_api::trace::Tracing;
 use quorate_protocol::Input;
-use quorate_wire::internal::Question;
-use quorate_wire::{Ask, Told};
+use quorate_wire::{Ask, Question, Told};
 use std::io;
 
 pub async fn answer_to(
@@ -19,13 +18,9 @@ pub async fn answer_to(
     caller: &Caller,
     question: Question,
 ) -> io::Result<(Told, Hello)> {
-    let (Question { ask, order, .. }, tracing) = (question.clone(), question.hello.tracing);
-    let known = question.hello.features.clone();
-    let access = order.iter().try_for_each(|it| caller.check_order(it));
-    let access = access.and_then(|()| caller.check_ask(&ask)).map_err(|it| it.to_string());
-    let is_informed = |it| older_callers::check(it, &known, &node.shared.hello());
-    let answer = match access.and_then(|()| order.iter().try_for_each(is_informed)) {
-        Err(why) => (Told::Refused(why), node.shared.hello()),
+    let (ask, tracing) = (question.ask.clone(), question.hello.tracing);
+    let answer = match caller.check_ask(&ask) {
+        Err(why) => (Told::Refused(why.to_string()), node.shared.hello()),
         Ok(()) => match super::forward::ask(node, question).await? {
             Some(answer) => answer,
             None => {
@@ -35,10 +30,7 @@ pub async fn answer_to(
                 if tracing == Tracing::All {
                     info.slow_requests = node.slow_requests().await;
                 }
-                let told = match carry_out(node, order).await {
-                    Ok(()) => answer(node, ask, &mut info).await?,
-                    Err(why) => Told::Refused(why),
-                };
+                let told = answer(node, ask, &mut info).await?;
                 let mut own = node.shared.hello();
                 own.node = Some(info.into());
                 own.founding_factor = Some(node.config.cluster.replication.factor());
@@ -46,14 +38,13 @@ pub async fn answer_to(
             }
         },
     };
-    let (told, mut hello) = (answer.0, caller.redact_hello(older_callers::warn(answer.1, &known)));
+    let (told, mut hello) = (answer.0, caller.redact_hello(answer.1));
     let Told::Status(status) = told else { return Ok((told, hello)) };
     hello.node.iter_mut().for_each(|it| it.admin_prefixes = caller.admin_prefixes());
     Ok((Told::Status(caller.redact(status)), hello))
 }
 
-async fn carry_out(node: &NodeHandle, order: Option<Order>) -> Result<(), String> {
-    let Some(order) = order else { return Ok(()) };
+async fn carry_out(node: &NodeHandle, order: Order) -> Result<(), String> {
     node.order(order).await.map_err(|failure| {
         let is_open = failure.outcome() == Outcome::Unknown;
         let advice = if is_open { ". It may still take place; repeat the command" } else { "" };
@@ -71,30 +62,37 @@ async fn answer(node: &NodeHandle, ask: Ask, info: &mut NodeInfo) -> io::Result<
                 return Ok(Told::Refused(status.message().to_string()));
             }
         }
+        Ask::Order(ref order) => {
+            if let Err(why) = carry_out(node, Order::clone(order)).await {
+                return Ok(Told::Refused(why));
+            }
+        }
         _ => {}
     }
     Ok(match ask {
-        Ask::Status | Ask::Repair | Ask::Scrub | Ask::Hints { .. } | Ask::CreateKeyspace(_) => {
-            match node.report().await {
-                Some(report) => {
-                    info.warnings.clone_from(&report.warnings);
-                    info.relocated =
-                        crate::node::racks::relocated(&report.members).cloned().collect();
-                    info.jobs.clone_from(&report.jobs);
-                    info.is_seeking = report.wait.is_some();
-                    (info.is_purging, info.is_fenced) = (report.is_purging, report.is_fenced);
-                    info.awaits_admission = report.awaits_admission;
-                    info.rebalance.clone_from(&report.rebalance);
-                    info.is_rebuilding = report.node.has_empty_disk;
-                    info.condition = Some(crate::node::status::condition(node, &report));
-                    let grace_ms = node.config.cluster.timing.grace_ms();
-                    info.time =
-                        Some(quorate_api::cluster::NodeTime { wall_us: report.wall_us, grace_ms });
-                    Told::Status(node.status(&report).await)
-                }
-                None => Told::Refused(STOPPING.to_string()),
+        Ask::Status
+        | Ask::Repair
+        | Ask::Scrub
+        | Ask::Hints { .. }
+        | Ask::CreateKeyspace(_)
+        | Ask::Order(_) => match node.report().await {
+            Some(report) => {
+                info.warnings.clone_from(&report.warnings);
+                info.relocated = crate::node::racks::relocated(&report.members).cloned().collect();
+                info.jobs.clone_from(&report.jobs);
+                info.is_seeking = report.wait.is_some();
+                (info.is_purging, info.is_fenced) = (report.is_purging, report.is_fenced);
+                info.awaits_admission = report.awaits_admission;
+                info.rebalance.clone_from(&report.rebalance);
+                info.is_rebuilding = report.node.has_empty_disk;
+                info.condition = Some(crate::node::status::condition(node, &report));
+                let grace_ms = node.config.cluster.timing.grace_ms();
+                info.time =
+                    Some(quorate_api::cluster::NodeTime { wall_us: report.wall_us, grace_ms });
+                Told::Status(node.status(&report).await)
             }
-        }
+            None => Told::Refused(STOPPING.to_string()),
+        },
         Ask::SetFactor(change) => match super::factor::change(node, change).await {
             Ok(_) => Told::Members(Default::default()),
             Err(status) => Told::Refused(status.message().to_string()),

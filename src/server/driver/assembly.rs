@@ -49,14 +49,15 @@ pub fn node(
         fingerprint: fingerprint(config, identity),
         agreement: identity.agreement(),
         marks: Some(internal::Marks::of(engine)),
-        summary: super::summary_file::take(identity, data),
         suits_paxos: config.cluster.suits_paxos(),
         space: Default::default(),
         is_fenced: identity.is_fenced(),
         outdated_by: identity.outdated_by(),
     };
+    // 0.3.0 leaves this cache when it stops, and keeps no journal.
+    let lacks_journal = std::fs::remove_file(identity.folder().join("summary")).is_ok();
     // Whatever else changes an engine also marks it as incomplete.
-    let is_untouched = matches!(data, Data::Whole | Data::Partial) && disk.summary.is_none();
+    let is_untouched = matches!(data, Data::Whole | Data::Partial) && !lacks_journal;
     let start = Start {
         settings,
         routing: None,
@@ -77,7 +78,10 @@ pub fn node(
     let previous = identity.last_stop.filter(|_| is_untouched).map(|(actor, _)| actor);
     let has_disk = config.cluster.engine != EngineConfig::Memory;
     if has_disk && !internal::resume_journal(&mut node, engine, previous) {
-        super::summary_file::warn_of_rebuild();
+        tracing::warn!(
+            "the saved Merkle summary is damaged, stale, of another folder or of other `repair` \
+             settings; rebuilding it"
+        );
     }
     Ok((node, output))
 }

@@ -28,7 +28,6 @@ mod search;
 mod sessions;
 mod slow_log;
 mod stragglers;
-mod summary_file;
 mod tasks;
 mod timers;
 mod traces;

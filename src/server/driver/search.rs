@@ -67,8 +67,7 @@ impl Driver {
     ) -> io::Result<()> {
         let Some(search) = &mut self.state.search else { return Ok(()) };
         if header.to == self.shared.id() {
-            let legacy = Hello::legacy();
-            search.seeker.called(header.from, header.epoch, fingerprint, hello.unwrap_or(&legacy));
+            search.seeker.called(header.from, header.epoch, fingerprint, hello);
         }
         Err(io::Error::other(SEEKING))
     }

@@ -17,7 +17,6 @@ impl Driver {
                 Task::Block(job) => self.begin_block_job(job),
                 Task::KeepFence => self.keep_fence(),
                 Task::KeepAdmission => self.keep_admission(),
-                Task::ReportSummary => super::summary_file::warn_of_rebuild(),
             }
         }
     }

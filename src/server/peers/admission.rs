@@ -1,6 +1,6 @@
 //! Decides from two hellos whether their nodes may exchange messages.
 
-use quorate_api::cluster::Hello;
+use quorate_api::cluster::{Hello, TooOld};
 use quorate_strategies::NodeId;
 
 /// Why two nodes do not link.
@@ -8,6 +8,8 @@ use quorate_strategies::NodeId;
 pub enum Mismatch {
     #[error("{0}")]
     Format(String),
+    #[error("{0}: {1}")]
+    Release(NodeId, TooOld),
     #[error(
         "{peer} has the data of cluster {theirs}, and {own} that of cluster {ours}. Stop the node \
          with the wrong backup or volume, keep that folder, and give it its own or a new one"
@@ -29,7 +31,8 @@ pub struct Own<'a> {
     pub has_data: bool,
 }
 
-pub fn check(own: &Own, peer: NodeId, hello: &Hello) -> Result<(), Mismatch> {
+pub fn check(own: &Own, peer: NodeId, hello: Option<&Hello>) -> Result<(), Mismatch> {
+    let hello = Hello::check_release(hello).map_err(|why| Mismatch::Release(peer, why))?;
     own.hello.common_format(hello).map_err(Mismatch::Format)?;
     if let Some(theirs) = &hello.agreement {
         let (ours, is_same) = match own.hello.cluster_id() {
@@ -63,14 +66,27 @@ mod tests {
     }
 
     fn link(hello: &Hello, has_data: bool, peer: &Hello) -> Result<(), Mismatch> {
-        check(&Own { id: NodeId(1), hello, fingerprint: 7, has_data }, NodeId(2), peer)
+        check(&Own { id: NodeId(1), hello, fingerprint: 7, has_data }, NodeId(2), Some(peer))
+    }
+
+    #[test]
+    fn a_release_before_0_4_0_is_refused_although_no_feature_is_active() {
+        let own = Own { id: NodeId(1), hello: &Hello::new(None), fingerprint: 7, has_data: true };
+        let old =
+            Hello { version: "0.3.0".into(), features: Default::default(), ..Hello::new(None) };
+        for hello in [None, Some(&old)] {
+            let error = check(&own, NodeId(2), hello).unwrap_err().to_string();
+            assert!(error.starts_with("n2: ") && error.contains("roll to 0.4.0 first"), "{error}");
+        }
     }
 
     #[test]
     fn releases_mix_until_a_feature_is_active() {
-        assert_eq!(link(&Hello::new(None), true, &Hello::legacy()), Ok(()));
-        let error = link(&member(1, 7), true, &Hello::legacy()).unwrap_err().to_string();
-        assert!(error.starts_with("n2 runs quorate 0.1.0, which lacks"), "{error}");
+        let mut last = Hello { version: "0.4.0".into(), ..Hello::new(None) };
+        last.features.remove(quorate_api::guard::GUARDS);
+        assert_eq!(link(&Hello::new(None), true, &last), Ok(()));
+        let error = link(&member(1, 7), true, &last).unwrap_err().to_string();
+        assert!(error.starts_with("n2 runs quorate 0.4.0, which lacks"), "{error}");
 
         let mut later = member(1, 7);
         later.formats.insert(10);

@@ -141,7 +141,7 @@ struct Incoming {
     certified: Option<NodeId>,
     socket: Socket,
     from: Option<NodeId>,
-    hello: Hello,
+    hello: Option<Hello>,
     /// The hellos of both sides were compared, and have not changed since.
     is_admitted: bool,
 }
@@ -372,7 +372,7 @@ impl Peers {
             certified,
             socket,
             from: None,
-            hello: Hello::legacy(),
+            hello: None,
             is_admitted: false,
         });
     }
@@ -435,12 +435,12 @@ impl Peers {
 
     pub fn introduced(&mut self, slot: usize, hello: Hello) {
         if let Some(incoming) = self.incoming.get_mut(slot) {
-            (incoming.hello, incoming.is_admitted) = (hello, false);
+            (incoming.hello, incoming.is_admitted) = (Some(hello), false);
         }
     }
 
     pub fn hello(&self, slot: usize) -> Option<&Hello> {
-        self.incoming.get(slot).map(|it| &it.hello)
+        self.incoming.get(slot)?.hello.as_ref()
     }
 
     /// Compares the hello of a connection with this node's own, unless that has been done.
@@ -451,7 +451,7 @@ impl Peers {
         let LinkContext { id, fingerprint, .. } = *self.context;
         let hello = &Hello::new(node.agreement().cloned());
         let own = Own { id, hello, fingerprint, has_data: !node.has_empty_disk() };
-        let result = admission::check(&own, header.from, &incoming.hello);
+        let result = admission::check(&own, header.from, incoming.hello.as_ref());
         incoming.is_admitted = result.is_ok();
         // Another cluster's node may call while the member with the same id is connected.
         let is_linked = |it: &Incoming| it.is_admitted && it.from == Some(header.from);

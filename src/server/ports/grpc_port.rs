@@ -22,8 +22,8 @@ use crate::node::handle::{NodeHandle, STOPPING};
 use quorate_api::cluster::Hello;
 use quorate_api::trace::Tracing;
 use quorate_security::{Secret, Stream};
+use quorate_wire::Question;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
-use quorate_wire::internal::Question;
 use std::io;
 use std::sync::Arc;
 use tokio::net::TcpStream;
@@ -110,7 +110,9 @@ impl GrpcPort {
         let first = tokio::time::timeout(FIRST_FRAME, first).await??;
         let caller = |hello: &Hello| {
             let caller = remote.authenticate(security, hello.token.as_ref().map(Secret::expose))?;
-            caller.check_login().map(|()| caller)
+            caller.check_login()?;
+            Hello::check_release(Some(hello)).map_err(io::Error::other)?;
+            io::Result::Ok(caller)
         };
         match first.kind {
             Kind::Messages => Ok(Purpose::Peer(peer.map_err(|it| remote.deny(it))?, first)),
@@ -167,7 +169,6 @@ impl GrpcPort {
             }
             Err(error) => {
                 drop(frames);
-                // Earlier clients read only the text.
                 stream
                     .send(&single(Kind::End, &(error.to_string(), shared.id())))
                     .await

@@ -67,8 +67,8 @@ fn seeds(config: &NodeConfig, callers: &Callers) -> Vec<String> {
 /// # Errors
 /// If this node cannot join whoever is asked.
 pub async fn join(config: &NodeConfig, callers: &Callers) -> Result<(u64, EpochState), String> {
-    let mut applicant = Applicant { layout: Layout::of(config), hello: Hello::new(None) };
-    applicant.hello.node = Some(own_info(config).into());
+    let hello = Some(Hello { node: Some(own_info(config).into()), ..Hello::new(None) });
+    let applicant = Applicant { layout: Layout::of(config), hello };
     let change = MembersChange {
         cancel: false,
         force: false,

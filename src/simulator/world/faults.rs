@@ -143,7 +143,6 @@ impl World {
             fingerprint: 0,
             agreement: machine.agreement.clone(),
             marks: (machine.pid > 1).then(|| Marks::of(&machine.disk)),
-            summary: None,
             suits_paxos: machine.durability == machine.durability.on_request(),
             space: machine.space,
             is_fenced: machine.is_fenced,

@@ -65,7 +65,7 @@ impl World {
                 let nameless = || Hello::new(self.founding.clone());
                 let hello = self.node(header.from).map_or_else(nameless, Node::hello);
                 if let Some(search) = &mut self.machines[index(id)].search {
-                    search.seeker.called(header.from, header.epoch, FINGERPRINT, &hello);
+                    search.seeker.called(header.from, header.epoch, FINGERPRINT, Some(&hello));
                     search.silent_since_us = None;
                 }
             }

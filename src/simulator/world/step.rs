@@ -167,7 +167,6 @@ impl World {
                     (machine.is_blank, machine.has_founded) = (false, false);
                     continue;
                 }
-                Task::ReportSummary => continue,
             };
             let us = delay.map_or(0, |it| it.sample(MessageKind::Read, &mut self.random));
             self.schedule(self.now_us + us, node, result);

@@ -2,15 +2,14 @@
 //! line, and is never regenerated.
 
 use crate::frame::{BadFrame, Batch, Frame, Frames, Kind, single};
-use crate::internal::Question;
 use crate::{
     Ask, Codec, CompactionReport, FactorChange, HotKey, Keyspace, MemberStatus, MembersChange,
-    MembersReply, StatusReply, Told, Unreadable,
+    MembersReply, Question, StatusReply, Told, Unreadable,
 };
 use bytes::Bytes;
 use proptest::prelude::*;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
-use quorate_api::cluster::{COMMANDS, Hello};
+use quorate_api::cluster::Hello;
 use quorate_api::order::Order;
 use quorate_api::scan::{Detail, ListRequest, Scan};
 use quorate_api::{
@@ -342,11 +341,10 @@ fn the_frames_of_4d58bf61_are_unchanged() {
     let report =
         CompactionReport { started: 1, finished: 2, bytes_before: 3, bytes_after: 4, error };
     let mut hello = serde_json::from_str::<Hello>(HELLO).unwrap();
-    let mut agreement = hello.agreement.take().unwrap();
-    agreement.features.insert(COMMANDS.into());
-    let command = |order| {
-        let question = Question { ask: Ask::Status, order: Some(order), hello: hello.clone() };
-        let bytes = question.clone().encode(Some(&agreement));
+    hello.agreement = None;
+    let command = |order: Order| {
+        let question = Question { ask: Ask::Order(order.into()), hello: hello.clone() };
+        let bytes = question.clone().encode();
         assert_eq!(Question::decode(receive(&bytes).unwrap()).unwrap(), question);
         format!("Ask {:x}\n", Bytes::from(bytes))
     };
@@ -381,18 +379,10 @@ fn the_hello_is_unchanged() {
 }
 
 #[test]
-fn either_side_may_lack_a_hello() {
-    let new = receive(&single(Kind::Ask, &(Ask::Scrub, Hello::new(None)))).unwrap();
-    assert_eq!(new.open::<Ask>().unwrap().0, Ask::Scrub);
-    let old = receive(&single(Kind::Ask, &Ask::Scrub)).unwrap();
-    assert_eq!(old.open::<(Ask, Hello)>().unwrap().0, (Ask::Scrub, Hello::legacy()));
+fn a_missing_hello_is_that_of_too_old_a_release() {
+    let error = Question::decode(receive(&single(Kind::Ask, &Ask::Scrub)).unwrap()).unwrap_err();
+    assert!(error.to_string().contains("roll to 0.4.0 first"), "{error}");
     assert!(Hello::new(None).formats.contains(&crate::frame::FORMAT));
-}
-
-#[test]
-fn a_node_without_frames_is_recognised() {
-    let error = receive(b"\0\0\x06\x04\0\0\0\0\0\0\x05\0\0\x40\0").unwrap_err().to_string();
-    assert!(error.contains("release bdc3949"), "{error}");
 }
 
 proptest! {

@@ -112,32 +112,6 @@ fn a_scrub_corrects_a_summary_that_has_drifted() {
     assert_eq!(read_all(&mut summary, &disk), 20);
 }
 
-#[test]
-fn a_saved_summary_is_taken_only_whole_and_with_the_same_settings() {
-    let (disk, mut written) = (disk(), summary());
-    read_all(&mut written, &disk);
-    let saved = written.encode(&setup(), &[]).unwrap();
-    assert_eq!(
-        format!("{:x}", xxh3_64(&saved)),
-        "fd915dbed5e9b157",
-        "another encoding needs another `FORMAT`"
-    );
-    let mut taken = summary();
-    taken.decode(&setup(), &[], &saved).unwrap();
-    assert_eq!(read_all(&mut taken, &disk), 0);
-    for at in 0..saved.len() {
-        let mut flipped = saved.clone();
-        flipped[at] ^= 4;
-        assert_eq!(summary().decode(&setup(), &[], &flipped), None);
-        assert_eq!(summary().decode(&setup(), &[], &saved[..at]), None);
-    }
-    let other = Settings { id: NodeId(2), ..setup() };
-    assert_eq!(summary().decode(&other, &[], &saved), None);
-    assert_eq!(summary().decode(&setup(), &["lock:".to_string()], &saved), None);
-    taken.refine(1);
-    assert_eq!(taken.decode(&setup(), &[], &saved), None);
-}
-
 /// Peers of other releases, and saved summaries, have the hashes of the other library.
 #[test]
 fn both_libraries_give_the_same_hashes_at_every_length() {

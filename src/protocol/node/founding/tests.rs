@@ -52,7 +52,7 @@ fn a_pause_does_not_count_as_listening() {
 #[test]
 fn one_call_of_its_cluster_keeps_a_node_from_founding() {
     let mut seeker = seeker(1, Found::Auto);
-    seeker.called(NodeId(3), 7, FINGERPRINT, &hello());
+    seeker.called(NodeId(3), 7, FINGERPRINT, Some(&hello()));
     assert_eq!(listen(&mut seeker), Err(Wait::Called(NodeId(3))));
     assert_eq!(seeker.order(), Err(Wait::Called(NodeId(3))));
     assert_eq!(Vec::from_iter(seeker.contacts()), ["n3:1"]);
@@ -63,11 +63,11 @@ fn one_call_of_its_cluster_keeps_a_node_from_founding() {
 #[test]
 fn a_caller_with_another_file_is_followed_only_by_its_id() {
     let mut seeker = seeker(1, Found::Auto);
-    seeker.called(NodeId(3), 7, 8, &hello());
+    seeker.called(NodeId(3), 7, 8, Some(&hello()));
     assert_eq!(seeker.decide(0), Err(Wait::Foreign { caller: NodeId(3), id: 99 }));
     assert_eq!((seeker.contacts().count(), listen(&mut seeker)), (0, FOUNDS));
     seeker.cluster_id = Some(99);
-    seeker.called(NodeId(3), 7, 8, &hello());
+    seeker.called(NodeId(3), 7, 8, Some(&hello()));
     assert_eq!(seeker.contacts().count(), 1);
 }
 

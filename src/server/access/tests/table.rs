@@ -92,7 +92,6 @@ const RPCS: &[(&str, &[u8], Need)] = &[
     ("/quorate.v1.Replication/SetFactor", b"", Admin),
     ("/quorate.v1.Compaction/Compact", b"", Admin),
     ("/quorate.v1.Founding/Init", b"", Admin),
-    ("/quorate.v1.Peer/Link", b"", AnyUser),
 ];
 
 fn operations() -> Vec<(Operation, Need)> {
@@ -127,6 +126,7 @@ fn asks() -> Vec<(Ask, Need)> {
         (Ask::Compact { start: true }, Admin),
         (Ask::Compact { start: false }, AnyUser),
         (Ask::Scrub, Admin),
+        (Ask::Order(quorate_api::order::Order::Rebalance { id: 9 }.into()), Admin),
         (Ask::CreateKeyspace(Default::default()), Admin),
     ]
 }

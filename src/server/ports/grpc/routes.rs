@@ -30,13 +30,6 @@ const MESSAGE_BYTES: usize = 3 << 20;
 /// Calls and sessions of one gRPC connection. Further ones wait in the client.
 const HTTP2_STREAMS: u32 = 128;
 
-/// Nodes of the first release link over gRPC, and log this answer.
-async fn refuse_grpc_peer() -> axum::response::Response {
-    let why = "this node runs a later release, which cannot link to bdc3949; stop all nodes and \
-               restart them with the later release";
-    tonic::Status::failed_precondition(why).into_http()
-}
-
 /// Serves frames and gRPC, which share a port.
 pub fn serve(
     listener: Listener,
@@ -64,7 +57,6 @@ pub fn serve(
     let routes = routes.add_service(compaction::service(node));
     let routes = routes.add_service(founding::service(node));
     let routes = with_conventions(routes, &port);
-    let routes = routes.route("/quorate.v1.Peer/Link", axum::routing::post(refuse_grpc_peer));
     let routes = routes.layer(counted);
     let router = Server::builder()
         .initial_stream_window_size(HTTP2_STREAM_BYTES)

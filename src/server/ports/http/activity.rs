@@ -15,8 +15,7 @@ use futures_util::StreamExt;
 use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::trace::{Trace, Tracing};
 use quorate_protocol::MemberStatus;
-use quorate_wire::internal::Question;
-use quorate_wire::{Ask, HotKey, StatusReply, Told};
+use quorate_wire::{Ask, HotKey, Question, StatusReply, Told};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -83,10 +82,7 @@ async fn ask(node: &NodeHandle, member: &MemberStatus) -> Option<(StatusReply, N
     let mut hello = Hello::new(None);
     hello.tracing = Tracing::All;
     let to = member.health.is_alive().then_some((member.id, &member.grpc[..]))?;
-    match forward::exchange(node, to, Question { ask: Ask::Status, order: None, hello })
-        .await
-        .ok()?
-    {
+    match forward::exchange(node, to, Question { ask: Ask::Status, hello }).await.ok()? {
         (Told::Status(status), hello) if status.id == member.id.0 => Some((status, *hello.node?)),
         _ => None,
     }
