@@ -7,7 +7,7 @@ use bytes::Bytes;
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use quorate_api::{Operation, Reply, Request};
 use quorate_config::{Limits, Replication, Timing};
-use quorate_protocol::{Address, Boot, Effect, Input, Node, Now, Settings};
+use quorate_protocol::{Address, Boot, Effect, Input, Node, Now, Output, Settings, Start};
 use quorate_strategies::{Choice, Member, NodeId, Topology};
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
@@ -20,7 +20,7 @@ struct Cluster {
     nodes: Vec<Node>,
     disks: Vec<HashMap<Bytes, Bytes>>,
     inputs: VecDeque<(usize, Input)>,
-    effects: Vec<Effect>,
+    output: Output,
     /// By their time, their node and their kind.
     timers: BTreeMap<(u64, usize, usize), Input>,
     now: Now,
@@ -59,7 +59,7 @@ impl Cluster {
             nodes: Vec::new(),
             disks: vec![HashMap::new(); NODES as usize],
             inputs: VecDeque::new(),
-            effects: Vec::new(),
+            output: Output::default(),
             timers: BTreeMap::new(),
             now,
             steps: 0,
@@ -69,13 +69,13 @@ impl Cluster {
         let mut first = Vec::new();
         for id in 1..=NODES {
             let boot = Boot { incarnation: 1, actor: id };
-            let mut effects = Vec::new();
-            let node = Node::new(settings(NodeId(id)), boot, now, &mut effects);
+            let mut output = Output::default();
+            let node = Node::start(Start::new(settings(NodeId(id)), boot), now, &mut output);
             cluster.nodes.push(node.expect("the settings are valid"));
-            first.push(effects);
+            first.push(output);
         }
-        for (index, effects) in first.into_iter().enumerate() {
-            cluster.effects = effects;
+        for (index, output) in first.into_iter().enumerate() {
+            cluster.output = output;
             cluster.perform(index);
         }
         cluster.drain();
@@ -85,7 +85,7 @@ impl Cluster {
 
     /// All timers fire, or a node would take itself for suspended. They are rare beside requests.
     fn perform(&mut self, index: usize) {
-        for effect in self.effects.drain(..) {
+        for effect in self.output.effects.drain(..) {
             match effect {
                 Effect::Send { to, message } => {
                     self.sent += 1;
@@ -119,7 +119,7 @@ impl Cluster {
 
     fn drain(&mut self) {
         while let Some((index, input)) = self.inputs.pop_front() {
-            self.nodes[index].step(self.now, input, &mut self.effects);
+            self.nodes[index].step(self.now, input, &mut self.output);
             self.steps += 1;
             self.perform(index);
         }

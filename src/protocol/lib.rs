@@ -75,8 +75,6 @@ mod context;
 mod coordinator;
 mod epochs;
 mod health;
-#[doc(hidden)]
-pub mod internal;
 mod io;
 mod jobs;
 mod membership;
@@ -92,7 +90,7 @@ mod time;
 pub use cluster::routing::Routing;
 pub use cluster::settings::{Address, BadSettings, Boot, Settings, keeps_copies};
 pub use cluster::{cursor, storage, topology};
-#[doc(hidden)]
+pub use context::watch;
 pub use coordinator::{Preparation, apply_atomic};
 pub use epochs::placing::{Placed, Placing};
 pub use health::availability;
@@ -102,8 +100,13 @@ pub use io::delays::{DelayHistogram, Delays};
 pub use io::status::{
     Counters, Health, Histogram, InFlight, MemberChange, MemberStatus, Outcomes, Status,
 };
-pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
+pub use io::{ClientTag, Effect, Event, Now, Space, Ticket, Timer};
+pub use jobs::summary::journal::{TORN, is_entry as ends_round};
 pub use node::Node;
+pub use node::door::{Data, Disk, Input, Output, Shell, Start, Task};
 pub use node::founding;
+pub use replica::blocks::{BlockJob, BlockResult, BlockSizes};
+pub use streaming::witnesses::Marks;
 pub use time::clock::CLOCK_AHEAD;
 pub use time::clock::next_actor;
+pub use time::passed_time::{Age, Uptime};

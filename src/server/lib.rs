@@ -99,7 +99,7 @@ pub use quorate_folder::{
     ENGINE, FolderError as IdentityError, checkpoint_of, copy_identity, has_cluster,
     holds_first_format, is_first_format, latest_purge, mark_incomplete, mark_restored, migrate,
 };
-pub use quorate_protocol::internal::Age;
+pub use quorate_protocol::Age;
 pub use quorate_protocol::storage::{
     BOOTSTRAPPED, CHECKPOINT, PASSED, PURGED, STREAMED, client_key,
 };

@@ -15,7 +15,7 @@ use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Memory, Peek, Show, Stats, Write, wal};
 use quorate_folder::Identity;
 use quorate_folder::layout::Layout;
-use quorate_protocol::{Boot, Input, Node, Settings};
+use quorate_protocol::{Boot, Input, Node, Output, Settings, Start};
 use quorate_strategies::conflict::LOGICAL_BITS;
 use quorate_strategies::{Choice, Compaction, Conflict, NodeId};
 use quorate_wire::frame::{Batch, Frames, Kind};
@@ -186,8 +186,8 @@ fn driver_with(engine: Arc<dyn Engine>, timing: &str) -> (Driver, inbox::Sender,
     let yaml = &yaml.replace("TIMING", timing);
     let settings = Settings::from_config(&serde_yaml::from_str(yaml).unwrap(), 1);
     let boot = Boot { incarnation: 1, actor: 1 };
-    let (clocks, mut effects) = (Clocks::start(), Vec::new());
-    let node = Node::new(settings, boot, clocks.now(), &mut effects).unwrap();
+    let (clocks, mut output) = (Clocks::start(), Output::default());
+    let node = Node::start(Start::new(settings, boot), clocks.now(), &mut output).unwrap();
     let (poll, sender, receiver) = inbox::channel().unwrap();
     let storage = Storage::start(engine, Commits::Threaded, Clocks::start(), &sender).unwrap();
     let shared = Arc::new(Shared::new(NodeId(1), 1, None));
@@ -218,11 +218,7 @@ fn driver_with(engine: Arc<dyn Engine>, timing: &str) -> (Driver, inbox::Sender,
         poll,
         shared,
         identity: Arc::new(identity),
-        state: State::new(
-            quorate_protocol::internal::Output { effects, ..Default::default() },
-            crate::budget::Memory::new(16).into(),
-            Default::default(),
-        ),
+        state: State::new(output, crate::budget::Memory::new(16).into(), Default::default()),
     };
     (driver, sender, storage)
 }

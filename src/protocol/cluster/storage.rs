@@ -54,7 +54,7 @@ pub const PURGED: Bytes = Bytes::from_static(b"npurged");
 pub(crate) const FLOOR: Bytes = Bytes::from_static(b"nfloor");
 
 /// The time that had passed at the latest save of a record, in seconds since 1970. Then the boot of
-/// the machine, and its time in microseconds. See [`crate::internal::Age`].
+/// the machine, and its time in microseconds. See [`crate::Age`].
 pub const PASSED: Bytes = Bytes::from_static(b"npassed");
 
 /// The mark of the latest synchronised commit. See [`crate::streaming::witnesses`].

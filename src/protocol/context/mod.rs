@@ -6,7 +6,7 @@ pub(crate) mod outcome;
 pub(crate) mod pager;
 pub(crate) mod purpose;
 pub(crate) mod table;
-pub(crate) mod watch;
+pub mod watch;
 
 use super::jobs::Jobs;
 use super::membership::Membership;

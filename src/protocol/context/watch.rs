@@ -3,13 +3,14 @@
 
 use super::Loopback;
 use crate::cluster::storage;
-use crate::context::purpose::Purpose;
 use crate::records::acceptor;
 use crate::{ClientTag, Effect, Routing};
 use bytes::Bytes;
 use quorate_api::{Ballot, Message, RequestId};
 use quorate_strategies::conflict::Record;
 use quorate_strategies::{NodeId, Token};
+
+pub use crate::context::purpose::Purpose;
 
 /// A sight, and its place in the step.
 #[derive(Debug)]

@@ -1,4 +1,4 @@
-//! What goes into a step of a node, what comes out, and what a node reports of itself.
+//! The time of a step, its effects, and what a node reports of itself.
 
 pub(crate) mod branch;
 pub(crate) mod delays;
@@ -6,10 +6,9 @@ pub(crate) mod status;
 pub(crate) mod tickets;
 
 use crate::Branch;
-use crate::cluster::topology::{ClusterState, TopologyChange};
+use crate::cluster::topology::ClusterState;
 use bytes::Bytes;
-use quorate_api::keyspace::Keyspace;
-use quorate_api::{Header, Message, Reply, Request};
+use quorate_api::{Message, Reply};
 use quorate_strategies::NodeId;
 
 /// The current time. The shell passes it with every input.
@@ -26,83 +25,6 @@ pub type ClientTag = u64;
 
 /// Identifies a read or a write of the storage. The shell returns the ticket with the result.
 pub type Ticket = u64;
-
-/// An input for a node.
-#[derive(Clone, Debug)]
-pub enum Input {
-    Client {
-        tag: ClientTag,
-        request: Request,
-    },
-    /// A batch of messages from a peer.
-    Peer {
-        header: Header,
-        messages: Vec<Message>,
-    },
-    /// A timer has fired. It may be late, but not early.
-    Timer(Timer),
-    /// The connection to a peer was lost. Messages that were sent to the peer may be lost, too.
-    Disconnected {
-        peer: NodeId,
-    },
-    /// The result of [`Effect::Load`].
-    Loaded {
-        ticket: Ticket,
-        result: Result<Option<Bytes>, String>,
-    },
-    /// Or this, if its time had passed.
-    Skipped {
-        ticket: Ticket,
-    },
-    /// An operator asks for members to join or to leave. The reply is that of a write.
-    Change {
-        tag: ClientTag,
-        change: TopologyChange,
-    },
-    /// An operator creates a keyspace. The reply is that of a write, once the keyspace is active.
-    CreateKeyspace {
-        tag: ClientTag,
-        keyspace: Box<Keyspace>,
-    },
-    /// An operator sets another replication factor. Members may leave in the same change.
-    Resize {
-        tag: ClientTag,
-        factor: quorate_api::factor::Factor,
-        change: TopologyChange,
-    },
-    /// An operator asks the node to compare its records with those of all other owners now.
-    CompareRecords,
-    /// An operator asks the node to read all its records, so that damage is met.
-    Scrub,
-    /// Pause or resume hinted handoff: nodes that missed writes are repaired only by reads
-    /// meanwhile. Hints are still saved.
-    PauseHints(bool),
-    /// The process is about to end. Its peers mark it down at once.
-    Stop,
-    /// The free space of the disk has changed.
-    Space(Space),
-    /// The engine has failed by itself, such as in a flush, and takes no more writes.
-    ReadOnly,
-    /// A member that no longer calls this node has refused it, with this encoded topology.
-    Removed(Bytes),
-    /// A node that is no member here has called this one as its member, from this epoch.
-    Stranger {
-        epoch: u64,
-        /// It has another fingerprint.
-        is_foreign: bool,
-    },
-    /// The result of [`Effect::Scan`].
-    Scanned {
-        ticket: Ticket,
-        result: Result<Vec<(Bytes, Bytes)>, String>,
-    },
-    /// The result of [`Effect::Save`]: the record is durable, or the engine is read-only after an
-    /// error.
-    Saved {
-        ticket: Ticket,
-        result: Result<(), String>,
-    },
-}
 
 /// An action that the shell must carry out for the node.
 #[derive(Clone, Debug)]

@@ -80,7 +80,7 @@ impl Membership {
         self.set_shared_timer(ctx);
     }
 
-    /// [`Timer`] is exhaustive, so the monitor shares that of gossip.
+    /// One timer serves gossip and the monitor. If both are due, their messages leave together.
     pub(super) fn set_shared_timer(&self, ctx: &mut MembershipContext) {
         let wake_us = self.monitoring.as_ref().and_then(|it| it.wake_us);
         let at_us = self.gossip_due_us.min(wake_us.unwrap_or(u64::MAX));

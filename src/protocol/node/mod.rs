@@ -23,6 +23,7 @@ macro_rules! view {
 }
 
 mod audit;
+pub(crate) mod door;
 pub mod founding;
 mod losses;
 mod maintenance;
@@ -32,7 +33,7 @@ mod purging;
 mod queries;
 mod rebalancing;
 mod receive;
-mod signals;
+mod shell;
 mod start;
 mod step;
 mod streaming;
@@ -88,7 +89,7 @@ pub struct Node {
     peer_reports: PeerReports,
     witnesses: Witnesses,
     audit: Option<Box<Audit>>,
-    /// See [`crate::internal::Disk::may_be_empty`].
+    /// See [`crate::Disk::may_be_empty`].
     may_be_empty: bool,
 
     // What the parts share through a `StepContext`.

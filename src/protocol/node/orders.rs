@@ -10,7 +10,7 @@ use quorate_strategies::conflict::Record;
 
 impl Node {
     /// Takes an operator's order, which its timers then pursue. The reply is that of a write.
-    pub fn order(&mut self, tag: ClientTag, order: Order, out: &mut Vec<Effect>) {
+    pub(super) fn order(&mut self, tag: ClientTag, order: Order, out: &mut Vec<Effect>) {
         match self.epochs.take_order(tag, order) {
             Ok(()) => self.audit.iter_mut().for_each(|it| it.asked(tag)),
             Err(failure) => out.push(Effect::Reply { tag, reply: Reply::Failed(failure) }),
@@ -18,12 +18,12 @@ impl Node {
     }
 
     /// Whether the cluster has recovered without this node. It then takes no request and no
-    /// message. The shell must remember that, and call [`Node::fence`] at each start.
+    /// message. The shell must remember that, for [`crate::Disk::is_fenced`].
     pub fn is_fenced(&self) -> bool {
         self.peer_reports.is_fenced
     }
 
-    pub fn fence(&mut self) {
+    pub(super) fn fence(&mut self) {
         self.peer_reports.is_fenced = true;
     }
 

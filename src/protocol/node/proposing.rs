@@ -1,25 +1,10 @@
 //! Hands this node's proposal for the next epoch to the coordinator, once its placement is ready.
 
 use crate::context::OWN_TAG;
-use crate::{Effect, Node, Now, Placed, Placing};
+use crate::{Effect, Node, Now};
 use quorate_api::{Failure, Reply};
 
 impl Node {
-    /// Makes the node compute placements ahead. The shell must then call [`Node::take_placing`]
-    /// after its steps, run each result elsewhere, and pass that to [`Node::placed`].
-    pub fn offload_placements(&mut self) {
-        self.placer.is_enabled = true;
-    }
-
-    pub fn take_placing(&mut self, now: Now) -> Option<Placing> {
-        self.placer.take(now.mono_us)
-    }
-
-    /// A proposal that has waited for it goes ahead at the next judgement.
-    pub fn placed(&mut self, now: Now, placed: Placed) {
-        self.placer.placed(now.mono_us, placed);
-    }
-
     pub(super) fn propose(&mut self, now: Now, out: &mut Vec<Effect>) {
         let view = self.view();
         let (intent, is_overtaken) = (self.epochs.intent(&view), self.epochs.is_overtaken(&view));

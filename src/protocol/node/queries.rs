@@ -285,7 +285,7 @@ impl Node {
         self.epochs.require(&self.view(), feature)
     }
 
-    pub(crate) fn detector_messages(&self) -> u64 {
+    pub fn detector_messages(&self) -> u64 {
         self.membership.detector_messages
     }
 

@@ -5,7 +5,11 @@ use super::{
     Relays, Replica, Timekeeper,
 };
 use crate::replica::blocks::Rules;
-use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, keeps_copies};
+use crate::streaming::witnesses::Witnesses;
+use crate::{
+    BadSettings, Boot, Data, Disk, Effect, Input, Node, Now, Output, Routing, Settings, Space,
+    Start, Task, Uptime, keeps_copies,
+};
 use quorate_api::cluster::{Agreement, Features};
 use quorate_api::guarantees::Defaults;
 use quorate_api::keyspace::Keyspace;
@@ -14,38 +18,82 @@ use std::sync::Arc;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 impl Node {
-    /// Creates a node. Adds its first effects to `out`: heartbeats to all peers, and the timers.
-    pub fn new(
-        settings: Settings,
-        boot: Boot,
-        now: Now,
-        out: &mut Vec<Effect>,
-    ) -> Result<Node, BadSettings> {
-        Node::with_routing(settings, None, boot, now, out)
-    }
-
-    /// Like `new`, but with an existing placement. The simulator uses this for many nodes with the
-    /// same topology.
-    pub fn sharing(
-        routing: Arc<Routing>,
-        settings: Settings,
-        boot: Boot,
-        now: Now,
-        out: &mut Vec<Effect>,
-    ) -> Result<Node, BadSettings> {
-        Node::with_routing(settings, Some(routing), boot, now, out)
-    }
-
-    /// Like `new` or `sharing`.
-    pub fn with_routing(
-        settings: Settings,
-        routing: Option<Arc<Routing>>,
-        boot: Boot,
-        now: Now,
-        out: &mut Vec<Effect>,
-    ) -> Result<Node, BadSettings> {
+    /// Starts a node, with its first effects.
+    ///
+    /// # Errors
+    /// If the settings are invalid.
+    pub fn start(start: Start, now: Now, out: &mut Output) -> Result<Node, BadSettings> {
+        let Start { settings, routing, boot, features, declared, mut disk, shell } = start;
+        let agreed = || Routing::agreed(&settings, disk.agreement.as_ref()).into();
         settings.check()?;
-        let routing = routing.unwrap_or_else(|| Arc::new(Routing::new(&settings)));
+        let routing = routing.unwrap_or_else(agreed);
+        let mut node = Node::assemble(settings, routing, boot, now, &mut out.effects);
+        if let Some(name) = shell.audited_as {
+            node.audit = Some(Box::new(Audit::new(name)));
+        }
+        node.placer.is_enabled = shell.computes_placements;
+        node.coordinator.recorder.is_on = shell.explains_requests;
+        node.receiver.set_block_sizes(shell.blocks);
+        node.loopback.watched = shell.watches.then(Vec::new);
+        node.may_be_empty = disk.may_be_empty;
+        node.receiver.set_blank(disk.is_blank && disk.data != Data::Whole);
+        node.receiver.age = disk.age;
+        node.resume(&mut disk, shell.uptime, now);
+        node.found_keyspaces(&disk.founding);
+        node.negotiate(features, disk.fingerprint, disk.agreement);
+        node.declare_keyspaces(declared, disk.suits_paxos);
+        if disk.is_fenced {
+            node.fence();
+            out.tasks.push(Task::KeepFence);
+        }
+        if disk.space != Space::Enough {
+            node.step(now, Input::Space(disk.space), out);
+        }
+        match disk.data {
+            Data::Whole => {}
+            Data::Lost => {
+                node.receiver.doubt_records(&node.settings, now);
+                node.bootstrap(now, &mut out.effects);
+            }
+            Data::Partial => node.bootstrap(now, &mut out.effects),
+            Data::Unused => node.bootstrap_at_once(now, &mut out.effects),
+        }
+        if disk.is_blank && !node.receiver.is_blank() {
+            out.tasks.push(Task::KeepAdmission);
+        }
+        if let Some(epoch) = disk.outdated_by {
+            node.step(now, Input::Stranger { epoch, is_foreign: false }, out);
+        }
+        Ok(node)
+    }
+
+    /// Takes up what earlier runs have left, and doubts what they cannot vouch for.
+    fn resume(&mut self, disk: &mut Disk, uptime: Uptime, now: Now) {
+        let is_newcomer = disk.data != Data::Whole && disk.agreement.is_some();
+        let doubt_us = if is_newcomer { self.clock.drift_max_us } else { 0 };
+        self.passed_time.resume((disk.age, uptime), doubt_us, now);
+        if disk.may_be_empty {
+            return;
+        }
+        let has_run = disk.marks.is_some();
+        self.witnesses = Witnesses::new(disk.marks.take(), disk.suits_paxos, now);
+        match disk.data {
+            Data::Lost | Data::Unused => self.witnesses.start_over(),
+            _ if has_run && self.membership.watchers().next().is_some() => {
+                self.witnesses.begin_to_wait(now);
+            }
+            _ => {}
+        }
+    }
+
+    /// Builds the parts, and adds their first effects: heartbeats to all peers, and the timers.
+    fn assemble(
+        settings: Settings,
+        routing: Arc<Routing>,
+        boot: Boot,
+        now: Now,
+        out: &mut Vec<Effect>,
+    ) -> Node {
         let incarnation =
             [settings.id.0, boot.incarnation, boot.actor].map(u64::to_le_bytes).concat();
         let sequence = xxh3_64_with_seed(&incarnation, settings.seed);
@@ -98,22 +146,17 @@ impl Node {
         node.decide(now, out, Epochs::load_next_epoch);
         let (coordinator, _, mut ctx) = node.split(now, out);
         coordinator.survey(&mut ctx);
-        Ok(node)
-    }
-
-    /// Makes each step panic, with this name in the message, if it breaks an invariant of the
-    /// protocol. A debug build always does. Call it before the first step.
-    pub fn assert_invariants(&mut self, name: String) {
-        self.audit = Some(Box::new(Audit::new(name)));
+        node
     }
 
     /// Sets the keyspaces that the cluster was founded with. Call it before [`Node::negotiate`].
-    pub fn found_keyspaces(&mut self, keyspaces: &[Keyspace]) {
+    fn found_keyspaces(&mut self, keyspaces: &[Keyspace]) {
         self.epochs.set_founding(self.settings.shared().with_keyspaces(keyspaces));
         self.load_keyspaces();
     }
 
-    /// Makes the node take part in feature activation. `stored` is what [`Node::agreement`]
+    /// Makes the node take part in feature activation, as [`Node::start`] does. The simulator
+    /// repeats that to give a running node another release. `stored` is what [`Node::agreement`]
     /// returned at the last [`Effect::Topology`].
     pub fn negotiate(&mut self, supported: Features, fingerprint: u64, stored: Option<Agreement>) {
         // The node was created without the partitioner's state, and must not act on that placement.
@@ -132,7 +175,7 @@ impl Node {
     /// `suits_paxos`, each save of a linearizable key is followed by one for which
     /// [`crate::cluster::storage::needs_sync`] holds. Both belong in one commit. Call it after
     /// [`Node::negotiate`].
-    pub fn declare_keyspaces(&mut self, keyspaces: Vec<Keyspace>, suits_paxos: bool) {
+    fn declare_keyspaces(&mut self, keyspaces: Vec<Keyspace>, suits_paxos: bool) {
         let existing = self.shared_settings().all_keyspaces();
         let is_new =
             |it: &Keyspace| it.exists_in(&existing) != Ok(true) && !self.epochs.has_retired(it);
@@ -144,23 +187,22 @@ impl Node {
     }
 
     /// Tells the node the defaults in a peer's hello. Until then it assumes its own.
-    pub fn introduce(&mut self, peer: NodeId, defaults: Defaults) {
+    pub(super) fn introduce(&mut self, peer: NodeId, defaults: Defaults) {
         if self.keyspaces.note_defaults(&self.settings, peer, defaults) {
             self.assess();
         }
     }
 
-    /// Must be called before the first step if the disk is empty, that is, without
-    /// [`crate::cluster::storage::BOOTSTRAPPED`]. The node then reads its data from the other
-    /// owners before it answers requests as a replica.
-    pub fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
+    /// Without [`crate::storage::BOOTSTRAPPED`], the node reads its data from the other owners
+    /// before it answers requests as a replica.
+    fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
         self.receiver.begin(&self.routing, &self.settings, now);
         self.go_on_bootstrapping(now, out);
         self.receiver.load_progress(out);
     }
 
     /// The same for a node that has never run, on any disk. No write can have counted on it.
-    pub fn bootstrap_at_once(&mut self, now: Now, out: &mut Vec<Effect>) {
+    fn bootstrap_at_once(&mut self, now: Now, out: &mut Vec<Effect>) {
         self.receiver.begin_at_once(&self.routing, &self.settings, now);
         self.go_on_bootstrapping(now, out);
     }

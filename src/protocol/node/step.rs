@@ -2,60 +2,60 @@
 
 use crate::cluster::storage::SYSTEM_PREFIX;
 use crate::context::watch::Sight;
-use crate::coordinator;
 use crate::io::tickets::{
     BLOCKS, CENSUS, CLEANUP, DISCARD, FLOOR, HINTS, MARK, NEXT_EPOCH, PROGRESS, PURGE, REFUSALS,
     SUMMARY,
 };
 use crate::records::key_protocol::KeyProtocol;
 use crate::time::peer_clocks::Sender;
-use crate::{ClientTag, Effect, Input, Node, Now, Preparation, Timer};
+use crate::{ClientTag, Effect, Input, Node, Now, Output, Task, Timer, coordinator};
 use quorate_api::keyspace::Keyspace;
-use quorate_api::{Failure, Operation, Reply, Request, RequestId};
+use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 
-pub(super) trait Handle: FnOnce(&mut Node, &mut Vec<Effect>) {}
-
-impl<F: FnOnce(&mut Node, &mut Vec<Effect>)> Handle for F {}
-
 impl Node {
-    /// Handles one input. Adds the resulting effects to `out`, in order.
-    pub fn step(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
-        if let Some(audit) = &mut self.audit {
-            audit.input(&input);
+    /// Handles one input, and appends to `out` what the shell must do.
+    #[inline]
+    pub fn step(&mut self, now: Now, input: Input, out: &mut Output) {
+        let (was_fenced, was_blank) = (self.is_fenced(), self.receiver.is_blank());
+        let effects = &mut out.effects;
+        std::mem::swap(&mut out.steps, &mut self.coordinator.recorder.steps);
+        // The first three leave the node's time and its queue to the next step.
+        match input {
+            Input::Order(tag, order) => self.order(tag, *order, effects),
+            Input::Introduced(peer, defaults) => self.introduce(peer, defaults),
+            Input::Placed(placed) => self.placer.placed(now.mono_us, *placed),
+            input => self.audited(now, input, effects),
         }
+        std::mem::swap(&mut out.steps, &mut self.coordinator.recorder.steps);
+        if let Some(watched) = &mut self.loopback.watched {
+            out.watched.append(watched);
+        }
+        if let Some(placing) = self.placer.take(now.mono_us) {
+            out.tasks.push(Task::Place(placing));
+        }
+        if self.coordinator.has_preparations() {
+            out.tasks.extend(self.coordinator.take_preparations().into_iter().map(Task::Prepare));
+        }
+        if !self.replica.block_jobs.is_empty() {
+            out.tasks.extend(self.replica.block_jobs.drain(..).map(Task::Block));
+        }
+        if was_blank && !self.receiver.is_blank() {
+            out.tasks.push(Task::KeepAdmission);
+        }
+        if self.is_fenced() && !was_fenced {
+            out.tasks.push(Task::KeepFence);
+        }
+    }
+
+    fn audited(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
+        let Some(mut audit) = self.audit.take() else { return self.run(now, input, out) };
+        audit.input(&input);
         // A wrong count stays wrong, so not every step needs to pay for a recount.
         let recounts = matches!(input, Input::Timer(Timer::Judge));
-        self.audited(now, recounts, out, |it, out| it.handle(now, input, out));
-    }
-
-    /// The programs whose rounds wait for the shell. It must call this after its steps.
-    #[doc(hidden)]
-    pub fn take_preparations(&mut self) -> Vec<Preparation> {
-        self.coordinator.take_preparations()
-    }
-
-    /// Like a step: the shell has finished a [`Preparation`], or given it up.
-    #[doc(hidden)]
-    pub fn prepared(&mut self, now: Now, round: RequestId, out: &mut Vec<Effect>) {
-        self.audited(now, false, out, |it, out| {
-            let (coordinator, _, mut ctx) = it.split(now, out);
-            coordinator.prepared(&mut ctx, round);
-        });
-    }
-
-    #[inline]
-    pub(super) fn audited(
-        &mut self,
-        now: Now,
-        recounts: bool,
-        out: &mut Vec<Effect>,
-        handle: impl Handle,
-    ) {
-        let Some(mut audit) = self.audit.take() else { return self.run(now, out, handle) };
         let position = |it: &Node| (it.epoch(), it.agreement().map_or(0, |it| it.revision));
         let (before, first) = (position(self), out.len());
-        self.run(now, out, handle);
+        self.run(now, input, out);
         audit.effects(&self.keyspaces, &out[first..]);
         audit.moved(before, position(self), &out[first..]);
         if recounts {
@@ -65,7 +65,7 @@ impl Node {
         self.audit = Some(audit);
     }
 
-    fn run(&mut self, now: Now, out: &mut Vec<Effect>, handle: impl Handle) {
+    fn run(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
         let first = out.len();
         self.time.notice_suspension(now, self.membership.judge_due_us());
         let jump = self.time.advance(now);
@@ -80,7 +80,7 @@ impl Node {
         if jump.needs_comparison {
             self.time.compare_wall_clocks(now, &self.settings, &mut self.peer_clocks);
         }
-        handle(self, out);
+        self.handle(now, input, out);
         if self.witnesses.is_waiting() {
             self.end_wait(now, out);
         }
@@ -120,6 +120,14 @@ impl Node {
             | Input::Skipped { .. }
             | Input::Scanned { .. }
             | Input::Saved { .. } => self.stored(now, input, out),
+            Input::Prepared(round) => {
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.prepared(&mut ctx, round);
+            }
+            Input::Block(result) => self.take_result(now, result, out),
+            Input::LoaderFree => self.receiver.free_loader(),
+            // `step` has taken these.
+            Input::Order(..) | Input::Introduced(..) | Input::Placed(_) => {}
         }
     }
 

@@ -1,21 +1,10 @@
 //! What a shell needs to explain a request.
 
-use crate::{ClientTag, Health, Node};
-use quorate_api::trace::{Replica, Step, Trace};
+use crate::{Health, Node};
+use quorate_api::trace::{Replica, Trace};
 use std::collections::BTreeSet;
 
 impl Node {
-    /// From now on the node notes the steps of clients' requests, until they are taken.
-    pub fn record_steps(&mut self) {
-        self.coordinator.recorder.is_on = true;
-    }
-
-    /// The steps since the last call, with monotonic times. Those of a request precede its reply.
-    #[inline]
-    pub fn take_steps(&mut self) -> impl Iterator<Item = (ClientTag, Step)> {
-        self.coordinator.recorder.steps.drain(..)
-    }
-
     /// The replicas that a request has waited for in vain, and the owners that were too dead to
     /// be asked. Without a key, all members count as owners.
     pub fn unanswered(&self, trace: &Trace, key: Option<&[u8]>) -> Vec<Replica> {

@@ -224,9 +224,8 @@ fn a_node_that_slept_judges_nobody_until_it_has_listened() {
     let mut sleeper = cluster.processes.remove(&NodeId(1)).unwrap();
     cluster.run(5_000 * MS);
     let now = cluster.now(NodeId(1));
-    let mut out = Vec::new();
-    sleeper.node.step(now, Input::Timer(Timer::Heartbeat), &mut out);
-    sleeper.node.step(now, Input::Timer(Timer::Judge), &mut out);
+    let mut out = effects(&mut sleeper.node, now, Input::Timer(Timer::Heartbeat));
+    out.extend(effects(&mut sleeper.node, now, Input::Timer(Timer::Judge)));
     let told = out.iter().filter_map(|effect| match effect {
         Effect::Event(event) => Some(event.clone()),
         _ => None,
@@ -240,7 +239,7 @@ fn a_node_that_slept_judges_nobody_until_it_has_listened() {
     });
     assert_eq!(judges_at, Some(now.mono_us + 100 * MS), "a whole heartbeat interval later");
     let later = Now { mono_us: now.mono_us + 100 * MS, wall_us: now.wall_us + 100 * MS };
-    sleeper.node.step(later, Input::Timer(Timer::Judge), &mut out);
+    out.extend(effects(&mut sleeper.node, later, Input::Timer(Timer::Judge)));
     let down = |effect: &&Effect| matches!(effect, Effect::Event(Event::PeerDown { .. }));
     assert_eq!(out.iter().filter(down).count(), 2, "it is awake and still hears nobody");
 }
@@ -369,7 +368,9 @@ fn settings_that_cannot_work_are_refused_with_the_limits() {
         change(&mut settings);
         let now = Now { mono_us: 0, wall_us: WALL_US };
         let boot = Boot { incarnation: 1, actor: 1 };
-        Node::new(settings, boot, now, &mut Vec::new()).err().map(|error| error.to_string())
+        Node::start(Start::new(settings, boot), now, &mut Output::default())
+            .err()
+            .map(|error| error.to_string())
     };
     assert_eq!(refuse(|_| {}), None);
     type Case = (fn(&mut Settings), &'static str);
@@ -421,7 +422,7 @@ fn outdated_nodes_serve_no_peer_also_after_the_calls_have_ended() {
         cluster.run(1_000 * MS);
         for id in [NodeId(2), NodeId(3)] {
             let (now, called) = (cluster.now(id), Input::Stranger { epoch: 3, is_foreign });
-            cluster.processes.get_mut(&id).unwrap().node.step(now, called, &mut Vec::new());
+            cluster.processes.get_mut(&id).unwrap().node.step(now, called, &mut Output::default());
         }
         cluster.run(8_000 * MS);
         assert!(cluster.processes.values().all(|it| !it.node.is_ready()));

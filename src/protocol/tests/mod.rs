@@ -141,6 +141,18 @@ pub(crate) fn settings(members: u64, n: usize) -> Settings {
     }
 }
 
+/// A node whose disk has all its data.
+fn node(settings: Settings, boot: Boot, now: Now) -> Node {
+    Node::start(Start::new(settings, boot), now, &mut Output::default()).unwrap()
+}
+
+/// The effects of one step.
+fn effects(node: &mut Node, now: Now, input: Input) -> Vec<Effect> {
+    let mut out = Output::default();
+    node.step(now, input, &mut out);
+    out.effects
+}
+
 impl Cluster {
     /// Starts all nodes and lets them hear each other.
     fn start(settings: Settings) -> Cluster {
@@ -180,10 +192,15 @@ impl Cluster {
     }
 
     fn boot(&mut self, id: NodeId, incarnation: u64) {
+        self.boot_with(id, incarnation, Data::Whole);
+    }
+
+    fn boot_with(&mut self, id: NodeId, incarnation: u64, data: Data) {
         let settings = Settings { id, seed: self.settings.seed + id.0, ..self.settings.clone() };
         let boot = Boot { incarnation, actor: id.0 * 1_000 + incarnation };
-        let mut out = Vec::new();
-        let node = Node::new(settings, boot, self.now(id), &mut out).unwrap();
+        let (mut start, mut out) = (Start::new(settings, boot), Output::default());
+        start.disk.data = data;
+        let node = Node::start(start, self.now(id), &mut out).unwrap();
         let process = Process {
             node,
             incarnation,
@@ -196,7 +213,7 @@ impl Cluster {
             expired_s: 0,
         };
         self.processes.insert(id, process);
-        self.perform(id, out);
+        self.perform(id, out.effects);
     }
 
     /// The process is gone with all that it had in memory or on the way to the disk.
@@ -221,8 +238,7 @@ impl Cluster {
     fn step(&mut self, id: NodeId, input: Input) {
         let now = self.now(id);
         let Some(process) = self.processes.get_mut(&id) else { return };
-        let mut out = Vec::new();
-        process.node.step(now, input, &mut out);
+        let out = effects(&mut process.node, now, input);
         self.perform(id, out);
     }
 

@@ -21,7 +21,7 @@ fn an_order_is_in_doubt_once_its_node_has_proposed_it_and_fallen_behind() {
     for (has_time_to_propose, outcome) in [(false, Outcome::NotDone), (true, Outcome::Unknown)] {
         let mut cluster = with_lost_votes();
         let order = Order::SetRacks { racks: [(N1, "a".to_string())].into() };
-        cluster.process(1).node.order(TAG, order, &mut Vec::new());
+        cluster.step(N1, Input::Order(TAG, order.into()));
         cluster.run(u64::from(has_time_to_propose) * 500 * MS);
         cluster.step(N1, Input::Stranger { epoch: 3, is_foreign: false });
         assert_eq!(failure(cluster.wait(TAG)).outcome(), outcome);

@@ -79,7 +79,6 @@ fn a_scan_reads_little_more_than_it_returns() {
     }
 }
 
-/// As a program does that was written against 0.3.0.
 #[test]
 fn a_node_that_gets_its_agreement_after_its_start_places_by_the_state_in_that() {
     let settings = with(json!("copysets"));
@@ -88,7 +87,7 @@ fn a_node_that_gets_its_agreement_after_its_start_places_by_the_state_in_that() 
     // One copyset, of the last three members.
     agreement.placement = serde_json::from_value(json!({"": "AwACAAMABAA="})).unwrap();
     let (boot, now) = (Boot { incarnation: 1, actor: 1 }, Now { mono_us: 0, wall_us: 0 });
-    let mut node = Node::new(settings, boot, now, &mut Vec::new()).unwrap();
+    let mut node = node(settings, boot, now);
     assert_eq!(node.placement().ownership().len(), 5);
     node.negotiate(quorate_api::cluster::supported_features(), 1, Some(agreement));
     assert_eq!(Vec::from_iter(node.placement().ownership().into_keys()), [3, 4, 5].map(NodeId));

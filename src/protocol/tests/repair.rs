@@ -42,7 +42,7 @@ fn a_node_that_restarts_knows_for_whom_it_has_hints() {
     cluster.run(5_000 * MS);
     let behind = |node: &Node| node.status().behind.iter().map(|it| it.0.0).collect::<Vec<_>>();
     let (boot, now) = (Boot { incarnation: 101, actor: 1 }, cluster.now(NodeId(1)));
-    let unread = Node::new(cluster.settings.clone(), boot, now, &mut Vec::new()).unwrap();
+    let unread = node(cluster.settings.clone(), boot, now);
     assert_eq!(behind(&unread), [1, 2, 3, 4, 5], "it has not looked yet");
     cluster.boot(NodeId(1), 101);
     assert_eq!(behind(cluster.node(1)), [3, 5]);

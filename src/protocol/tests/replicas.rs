@@ -21,14 +21,13 @@ impl Solo {
     fn new() -> Solo {
         let now = Now { mono_us: 1_000_000, wall_us: WALL_US };
         let boot = Boot { incarnation: 1, actor: 77 };
-        let node = Node::new(settings(3, 3), boot, now, &mut Vec::new()).unwrap();
+        let node = node(settings(3, 3), boot, now);
         Solo { node, now, sent: 0 }
     }
 
     /// What the node does, timers aside.
     fn step(&mut self, input: Input) -> Vec<Effect> {
-        let mut out = Vec::new();
-        self.node.step(self.now, input, &mut out);
+        let mut out = effects(&mut self.node, self.now, input);
         out.retain(|effect| !matches!(effect, Effect::Timer { .. }));
         out
     }
@@ -299,7 +298,7 @@ fn a_key_of_others_is_refused() {
     let settings = settings(5, 3);
     let now = Now { mono_us: 1_000_000, wall_us: WALL_US };
     let boot = Boot { incarnation: 1, actor: 77 };
-    let node = Node::new(settings, boot, now, &mut Vec::new()).unwrap();
+    let node = node(settings, boot, now);
     let mut solo = Solo { node, now, sent: 0 };
     let foreign = (0..100)
         .map(|index| Bytes::from(format!("key{index}")))
@@ -342,9 +341,8 @@ fn an_answer_to_a_request_of_an_earlier_incarnation_names_nothing() {
     let first_id = |incarnation| {
         let now = Now { mono_us: 1_000_000, wall_us: WALL_US };
         let boot = Boot { incarnation, actor: 77 };
-        let mut node = Node::new(settings(1, 1), boot, now, &mut Vec::new()).unwrap();
-        let mut out = Vec::new();
-        node.step(now, Input::Client { tag: 1, request: get("apple") }, &mut out);
+        let mut node = node(settings(1, 1), boot, now);
+        let out = effects(&mut node, now, Input::Client { tag: 1, request: get("apple") });
         let load = out.iter().find_map(|effect| match effect {
             Effect::Load { ticket, .. } => Some(*ticket),
             _ => None,

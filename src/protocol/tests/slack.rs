@@ -15,11 +15,9 @@ fn linearizable() -> Cluster {
 
 /// Begins a request on node 1. Returns its messages, which have not left yet.
 fn begin(cluster: &mut Cluster, request: Request) -> (ClientTag, Vec<Effect>) {
-    let (now, mut out) = (cluster.now(NodeId(1)), Vec::new());
-    let tag = cluster.next_tag;
+    let (now, tag) = (cluster.now(NodeId(1)), cluster.next_tag);
     cluster.next_tag += 1;
-    cluster.process(1).node.step(now, Input::Client { tag, request }, &mut out);
-    (tag, out)
+    (tag, effects(&mut cluster.process(1).node, now, Input::Client { tag, request }))
 }
 
 fn sent(effects: &[Effect]) -> impl Iterator<Item = (NodeId, &Message)> {

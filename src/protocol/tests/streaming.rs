@@ -14,10 +14,7 @@ fn streaming_keeps_its_rate_and_resumes_after_a_crash() {
     all.remove(&crate::cluster::storage::PASSED);
     // Two sources have 1 MB each. Each start waits for 2 s, and then has time for 1.2 MB.
     for (incarnation, bytes) in [(101, 1_200_000..1_350_000), (102, 650_000..850_000)] {
-        cluster.boot(id, incarnation);
-        let (now, mut out) = (cluster.now(id), Vec::new());
-        cluster.process(3).node.bootstrap(now, &mut out);
-        cluster.perform(id, out);
+        cluster.boot_with(id, incarnation, Data::Partial);
         cluster.run(5_050 * MS);
         let streamed = cluster.counters(3).streamed_bytes;
         assert!(bytes.contains(&streamed), "{incarnation}: {streamed}");
@@ -112,10 +109,7 @@ fn with_sloppy_quorums_a_node_that_is_down_is_given_up_only_by_force() {
         if is_one_empty {
             cluster.crash(id);
             cluster.disks.insert(id, BTreeMap::new());
-            cluster.boot(id, 101);
-            let (now, mut out) = (cluster.now(id), Vec::new());
-            cluster.processes.get_mut(&id).unwrap().node.bootstrap(now, &mut out);
-            cluster.perform(id, out);
+            cluster.boot_with(id, 101, Data::Partial);
         }
         cluster.run(if were_down { 10_000 * MS } else { 0 });
         for (tag, force) in [(1_000, false), (1_001, true)] {
@@ -148,10 +142,7 @@ fn a_slow_link_to_an_empty_node_carries_few_pages_twice_and_no_repairs() {
     });
     cluster.byte_us = 1;
     cluster.disks.insert(id, BTreeMap::new());
-    cluster.boot(id, 101);
-    let (now, mut out) = (cluster.now(id), Vec::new());
-    cluster.process(3).node.bootstrap(now, &mut out);
-    cluster.perform(id, out);
+    cluster.boot_with(id, 101, Data::Partial);
     let until_us = cluster.now_us + 60_000 * MS;
     while cluster.node(3).is_bootstrapping() && cluster.advance(until_us) {}
     let (streamed, reads) = sent.get();
@@ -209,10 +200,7 @@ fn a_node_that_cannot_read_its_own_copy_does_not_skip_the_key() {
     cluster.settle();
     let (id, place) = (NodeId(3), cluster.node(3).routing.storage_key(&large(0, 1).key));
     cluster.disks.insert(id, BTreeMap::from([(place.clone(), Bytes::from_static(b"\xff"))]));
-    cluster.boot(id, 101);
-    let (now, mut out) = (cluster.now(id), Vec::new());
-    cluster.process(3).node.bootstrap(now, &mut out);
-    cluster.perform(id, out);
+    cluster.boot_with(id, 101, Data::Partial);
     cluster.run(4_000 * MS);
     assert!(cluster.node(3).is_bootstrapping());
     cluster.disks.get_mut(&id).unwrap().remove(&place);

@@ -7,10 +7,9 @@ use quorate_config::{EngineConfig, NodeConfig, Replication};
 use quorate_engine::Engine;
 use quorate_folder::Identity;
 use quorate_folder::layout::{self, Layout};
-use quorate_protocol::internal::{self, BlockSizes, Disk, Output, Shell, Start};
-use quorate_protocol::{Node, Now, Settings};
+use quorate_protocol::{BlockSizes, Disk, Node, Now, Output, Settings, Shell, Start};
 
-pub use quorate_protocol::internal::Data;
+pub use quorate_protocol::Data;
 
 pub fn settings(
     config: &NodeConfig,
@@ -42,13 +41,13 @@ pub fn node(
 ) -> Result<(Node, Output), ServeError> {
     let disk = Disk {
         data,
-        age: internal::Age::of(engine),
+        age: quorate_protocol::Age::of(engine),
         is_blank: identity.is_blank(),
         may_be_empty: config.cluster.engine == EngineConfig::Memory,
         founding: identity.founding().keyspaces,
         fingerprint: fingerprint(config, identity),
         agreement: identity.agreement(),
-        marks: Some(internal::Marks::of(engine)),
+        marks: Some(quorate_protocol::Marks::of(engine)),
         suits_paxos: config.cluster.suits_paxos(),
         space: Default::default(),
         is_fenced: identity.is_fenced(),
@@ -74,10 +73,10 @@ pub fn node(
         },
     };
     let mut output = Output::default();
-    let mut node = internal::start(start, now, &mut output)?;
+    let mut node = Node::start(start, now, &mut output)?;
     let previous = identity.last_stop.filter(|_| is_untouched).map(|(actor, _)| actor);
     let has_disk = config.cluster.engine != EngineConfig::Memory;
-    if has_disk && !internal::resume_journal(&mut node, engine, previous) {
+    if has_disk && !node.resume_journal(engine, previous) {
         tracing::warn!(
             "the saved Merkle summary is damaged, stale, of another folder or of other `repair` \
              settings; rebuilding it"

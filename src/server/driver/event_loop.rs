@@ -19,7 +19,6 @@ use mio::{Events, Poll, Token};
 use quorate_api::overload::ROUND_US;
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
-use quorate_protocol::internal::{self, Signal};
 use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_redis::ClientId;
 use quorate_strategies::NodeId;
@@ -99,7 +98,7 @@ impl Driver {
                 is_quiet.then(|| self.storage.commit(std::mem::take(&mut self.state.saves)));
             self.now = self.clocks.now();
             let (began_us, is_idle) = (self.now.mono_us, !self.serves());
-            internal::set_idle(&mut self.node, is_idle);
+            self.node.set_idle(is_idle);
             match saved {
                 Some(saved) => self.handle(saved),
                 None => self.state.pace.slept(began_us.saturating_sub(idle_since_us)),
@@ -141,7 +140,7 @@ impl Driver {
                 self.receive(owner, buffer);
             }
             // What a socket holds is unknown until it is read, so each counts as one request.
-            internal::set_backlog(&mut self.node, behind + self.state.ready.len());
+            self.node.set_backlog(behind + self.state.ready.len());
             // Loads of several sockets are prefetched together, but they must not pile up.
             if self.state.output.effects.len() > ROUND / 4 {
                 self.carry_out();
@@ -322,7 +321,7 @@ impl Driver {
             let defaults = hello.node.as_ref().map(|it| it.defaults);
             self.peers.introduced(place, hello);
             self.check_sender(place, header, fingerprint)?;
-            defaults.into_iter().for_each(|it| self.step(Signal::Introduced(header.from, it)));
+            defaults.into_iter().for_each(|it| self.step(Input::Introduced(header.from, it)));
             return Ok(());
         }
         self.check_sender(place, header, fingerprint)?;

@@ -52,8 +52,7 @@ use mio::Poll;
 use quorate_api::Reply;
 use quorate_engine::Write;
 use quorate_folder::Identity;
-use quorate_protocol::internal::{self, Output, Signal};
-use quorate_protocol::{Effect, Input, Node, Now, Timer};
+use quorate_protocol::{Effect, Input, Node, Now, Output, Timer};
 use slow_log::SlowLog;
 use std::sync::Arc;
 use timers::{Pace, Timers};
@@ -153,7 +152,7 @@ impl Driver {
                     self.state.failed = Some(ServeError::Ended { what, reason });
                 }
                 self.state.hot_keys.age(self.now.mono_us);
-                self.state.losses.log_admission(internal::awaits_admission(&self.node));
+                self.state.losses.log_admission(self.node.awaits_admission());
                 self.publish_ready();
             }
         }
@@ -170,7 +169,7 @@ impl Driver {
             Inbound::RedisWorked(ticket) => {
                 self.answer(Waiter::Redis(ticket), Reply::Read(Default::default()))
             }
-            Inbound::Prepared(round) => self.step(Signal::Prepared(round)),
+            Inbound::Prepared(round) => self.step(Input::Prepared(round)),
             Inbound::Shed(count) => self.state.clients.shed(count),
             Inbound::Peer { stream, frames, first, certified } => {
                 self.accept_peer(Socket::new(stream, frames), first, certified)
@@ -192,7 +191,7 @@ impl Driver {
             }
             Inbound::Loaded { ticket, result, took_us } => {
                 self.storage.took(&result);
-                internal::set_service_us(&mut self.node, took_us);
+                self.node.set_service_us(took_us);
                 self.step(Input::Loaded { ticket, result });
             }
             Inbound::Call { request, begun_us, reply } => {
@@ -208,11 +207,11 @@ impl Driver {
                 self.order(reply, |it, tag| it.step(Input::CreateKeyspace { tag, keyspace }));
             }
             Inbound::Order { order, reply } => {
-                self.order(reply, |it, tag| it.step(Signal::Order(tag, order)));
+                self.order(reply, |it, tag| it.step(Input::Order(tag, order)));
             }
-            Inbound::Placed(placed) => self.step(Signal::Placed(placed)),
-            Inbound::Block(result) => self.step(Signal::Block(result)),
-            Inbound::LoaderFree => self.step(Signal::LoaderFree),
+            Inbound::Placed(placed) => self.step(Input::Placed(placed)),
+            Inbound::Block(result) => self.step(Input::Block(result)),
+            Inbound::LoaderFree => self.step(Input::LoaderFree),
             Inbound::Search(sighting) => self.sighted(sighting),
             Inbound::Input(input) => self.step_or_hold(input),
             Inbound::Status(reply) => {
@@ -238,7 +237,7 @@ impl Driver {
     }
 
     #[inline]
-    fn step(&mut self, signal: impl Into<Signal>) {
-        internal::step(&mut self.node, self.now, signal.into(), &mut self.state.output);
+    fn step(&mut self, input: Input) {
+        self.node.step(self.now, input, &mut self.state.output);
     }
 }

@@ -4,7 +4,6 @@ use super::Driver;
 use crate::clients;
 use crate::inbox::{DriverStats, Report};
 use quorate_api::cluster::FEATURES;
-use quorate_protocol::internal;
 
 impl Driver {
     pub(super) fn report(&self) -> Report {
@@ -22,11 +21,11 @@ impl Driver {
             is_settling: self.node.is_settling(),
             is_purging: self.node.is_purging(),
             is_fenced: self.node.is_fenced(),
-            awaits_admission: internal::awaits_admission(&self.node),
+            awaits_admission: self.node.awaits_admission(),
             rebalance: self.node.rebalance_plan(),
             jobs: self.node.running_jobs(),
             scanned_records: self.node.scanned_records(),
-            detector_messages: internal::detector_messages(&self.node),
+            detector_messages: self.node.detector_messages(),
             job_costs: self.node.job_costs(),
             due_bytes: self.node.due_bytes(),
             warnings: self.warnings(),

@@ -2,8 +2,7 @@
 
 use super::Driver;
 use crate::inbox::Inbound;
-use quorate_protocol::Placing;
-use quorate_protocol::internal::{self, BlockJob, Signal, Task};
+use quorate_protocol::{BlockJob, Input, Placing, Task};
 
 /// Beside requests, the reads for blocks get at least so much of a core, and the loads of the time.
 const BLOCK_PERCENT: u32 = 15;
@@ -22,7 +21,7 @@ impl Driver {
     }
 
     fn begin_block_job(&self, job: BlockJob) {
-        let percent = internal::background_percent(&self.node).max(BLOCK_PERCENT);
+        let percent = self.node.core_percent().max(BLOCK_PERCENT);
         self.storage.begin_block_job(job, if self.serves() { percent } else { 100 });
     }
 
@@ -38,7 +37,7 @@ impl Driver {
         // The driver is gone only if the node is stopping.
         let run = move || drop(inbox.blocking_send(Inbound::Placed(placing.run().into())));
         if std::thread::Builder::new().name("placement".into()).spawn(run).is_err() {
-            self.step(Signal::Placed(here.run().into()));
+            self.step(Input::Placed(here.run().into()));
         }
     }
 }

@@ -106,7 +106,7 @@ pub enum Inbound {
         reply: oneshot::Sender<Reply>,
     },
     Placed(Box<quorate_protocol::Placed>),
-    Block(quorate_protocol::internal::BlockResult),
+    Block(quorate_protocol::BlockResult),
     LoaderFree,
     Search(Sighting),
     /// Goes to the node as it is.

@@ -5,7 +5,7 @@ use super::{Queue, Storage};
 use crate::inbox::{Inbound, Sender};
 use crate::system::clocks::thread_cpu_us;
 use parking_lot::Mutex;
-use quorate_protocol::internal::{BlockJob, BlockSizes};
+use quorate_protocol::{BlockJob, BlockSizes};
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};

@@ -3,8 +3,7 @@
 use parking_lot::Mutex;
 use quorate_faults::{Clock, ClockFault};
 use quorate_platform::since_boot_us;
-use quorate_protocol::Now;
-use quorate_protocol::internal::Uptime;
+use quorate_protocol::{Now, Uptime};
 use rustix::time::{ClockId, clock_gettime};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

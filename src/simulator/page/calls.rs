@@ -9,7 +9,7 @@ use crate::world::World;
 use bytes::Bytes;
 use quorate_api::{Failure, Operation, Outcome, Reply, RequestId};
 use quorate_protocol::ClientTag;
-use quorate_protocol::internal::{Purpose, coming_owners};
+use quorate_protocol::watch::{Purpose, coming_owners};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Record};
 use std::collections::{BTreeMap, BTreeSet};

@@ -6,7 +6,7 @@ use super::versions::Reader;
 use crate::world::World;
 use bytes::Bytes;
 use quorate_protocol::Ticket;
-use quorate_protocol::internal::{Holding, place_of};
+use quorate_protocol::watch::{Holding, place_of};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 use std::collections::{BTreeMap, VecDeque};
@@ -175,7 +175,7 @@ impl Recorder {
         let replica = match content.and_then(|it| it.map(decode).transpose()) {
             Ok(Some(record)) => {
                 let (values, replica) = (reader.values(record.siblings()), reader.replica(&record));
-                let (promised, accepted) = quorate_protocol::internal::ballots(&record);
+                let (promised, accepted) = quorate_protocol::watch::ballots(&record);
                 draft.label = match is_fault {
                     true => format!("{node} is left with {values}"),
                     false if reader.resolver.is_none() && promised != accepted => {

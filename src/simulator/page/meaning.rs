@@ -7,8 +7,8 @@ use crate::world::World;
 use bytes::Bytes;
 use quorate_api::peer::Content;
 use quorate_api::{KeyRequest, Message, Refused, RequestId};
-use quorate_protocol::internal::Purpose;
 use quorate_protocol::storage::SYSTEM_PREFIX;
+use quorate_protocol::watch::Purpose;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Change, Record};
 

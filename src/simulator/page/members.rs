@@ -5,7 +5,7 @@ use super::trace::{Kind, Moment, Ring, State, Tone, list, quoted};
 use super::versions::rule_of;
 use crate::text::format_ms;
 use crate::world::World;
-use quorate_protocol::internal::{coming_owners, owners_at, token_of};
+use quorate_protocol::watch::{coming_owners, owners_at, token_of};
 use quorate_protocol::{Health, Routing};
 use quorate_strategies::{NodeId, Token};
 use std::collections::BTreeMap;

@@ -6,7 +6,7 @@ use super::recorder::{Draft, Recorder};
 use super::trace::{Kind, quoted};
 use super::versions::{Merged, Reader};
 use crate::world::World;
-use quorate_protocol::internal::{Decision, Holding, ballots};
+use quorate_protocol::watch::{Decision, Holding, ballots};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 

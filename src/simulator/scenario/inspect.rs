@@ -5,7 +5,6 @@ use super::lexer::Quoted;
 use super::stored::Stored;
 use super::{Inspect, ScenarioError};
 use crate::world::{InvalidAction, World};
-use quorate_protocol::internal::awaits_admission;
 use quorate_protocol::{Counters, InFlight, Node, Status};
 use quorate_strategies::NodeId;
 
@@ -67,7 +66,7 @@ fn status(status: &Status, paused: bool) -> Vec<String> {
 
 fn losses(id: NodeId, node: &Node) -> Vec<String> {
     let loss = node.agreement().and_then(|it| it.loss.as_ref());
-    let waits = awaits_admission(node).then(|| format!("{id} waits for an operator to admit it"));
+    let waits = node.awaits_admission().then(|| format!("{id} waits for an operator to admit it"));
     waits.into_iter().chain(loss.map(|it| format!("{id} reports that {it}"))).collect()
 }
 

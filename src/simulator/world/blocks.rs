@@ -4,7 +4,7 @@ use super::{ProcessEvent, World, index};
 use quorate_api::Message;
 use quorate_config::EngineConfig;
 use quorate_faults::MessageKind;
-use quorate_protocol::internal::{BlockJob, BlockResult, BlockSizes, Signal};
+use quorate_protocol::{BlockJob, BlockResult, BlockSizes, Input};
 use quorate_strategies::NodeId;
 use rand::RngExt;
 
@@ -63,9 +63,9 @@ impl World {
     }
 
     pub(super) fn end_block_job(&mut self, node: NodeId, result: BlockResult, is_load: bool) {
-        self.step(node, Signal::Block(result));
+        self.step(node, Input::Block(result));
         if is_load {
-            self.step(node, Signal::LoaderFree);
+            self.step(node, Input::LoaderFree);
         }
     }
 

@@ -4,7 +4,6 @@ use super::{ProcessEvent, SimEvent, World};
 use crate::note::{Note, Operation};
 use quorate_api::loss::Loss;
 use quorate_api::order::Order;
-use quorate_protocol::internal::awaits_admission;
 use quorate_strategies::NodeId;
 
 /// Lets the operator look at the cluster at this interval, unless he does already.
@@ -22,7 +21,9 @@ impl World {
 
     /// A member whose empty disk only an operator can admit.
     pub(crate) fn unadmitted(&self) -> Option<NodeId> {
-        self.ids().find(|id| !self.has_removed(*id) && self.node(*id).is_some_and(awaits_admission))
+        self.ids().find(|id| {
+            !self.has_removed(*id) && self.node(*id).is_some_and(|it| it.awaits_admission())
+        })
     }
 
     pub(super) fn plan_consent(&mut self) {

@@ -6,9 +6,8 @@ use crate::disk::Durability;
 use crate::machine::Process;
 use crate::note::{Incident, Note, Rewiring};
 use quorate_faults::{Conditions, Delay, Link};
-use quorate_protocol::internal::{self, Age, Data, Disk, Marks, Output, Shell, Start, Uptime};
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
-use quorate_protocol::{Boot, Space};
+use quorate_protocol::{Age, Boot, Data, Disk, Marks, Node, Output, Shell, Space, Start, Uptime};
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use rand::Rng;
@@ -165,10 +164,10 @@ impl World {
             },
         };
         let mut output = Output::default();
-        let mut node = internal::start(start, now, &mut output)
+        let mut node = Node::start(start, now, &mut output)
             .map_err(|error| cannot_start(error.to_string()))?;
         if machine.durability != Durability::Memory {
-            internal::resume_journal(&mut node, &machine.disk, previous_actor);
+            node.resume_journal(&machine.disk, previous_actor);
         }
         self.machine_mut(id)?.process = Some(Process::new(node));
         self.note(Note::Machine(id, Incident::Starts(boot)));

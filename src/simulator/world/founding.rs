@@ -8,7 +8,6 @@ use quorate_api::cluster::Hello;
 use quorate_api::{Failure, Reply};
 use quorate_config::Found;
 use quorate_protocol::founding::{Answer, LISTEN_US, POLL_US, Seeker, Start};
-use quorate_protocol::internal::Signal;
 use quorate_protocol::{Effect, Input, Node};
 use quorate_strategies::NodeId;
 
@@ -54,14 +53,14 @@ impl World {
         Some(Search { seeker, silent_since_us: Some(now_us) })
     }
 
-    pub(super) fn step_seeker(&mut self, id: NodeId, signal: Signal) {
-        match signal {
-            Signal::Input(Input::Client { tag, .. }) => {
+    pub(super) fn step_seeker(&mut self, id: NodeId, input: Input) {
+        match input {
+            Input::Client { tag, .. } => {
                 let (reason, maybe_done) = ("it has not found its cluster".to_string(), false);
                 let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done };
                 self.apply(id, &mut vec![Effect::Reply { tag, reply: Reply::Failed(failure) }]);
             }
-            Signal::Input(Input::Peer { header, .. }) => {
+            Input::Peer { header, .. } => {
                 let nameless = || Hello::new(self.founding.clone());
                 let hello = self.node(header.from).map_or_else(nameless, Node::hello);
                 if let Some(search) = &mut self.machines[index(id)].search {

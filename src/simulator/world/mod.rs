@@ -39,10 +39,9 @@ use quorate_api::cluster::{Agreement, supported_features};
 use quorate_api::factor::Factor;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Message, Reply, Request};
-use quorate_protocol::internal::Output;
 use quorate_protocol::topology::TopologyChange;
 use quorate_protocol::{
-    BadSettings, Boot, ClientTag, Event, Input, Node, Now, Routing, Ticket, Timer,
+    BadSettings, Boot, ClientTag, Event, Input, Node, Now, Output, Routing, Ticket, Timer,
 };
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
@@ -108,9 +107,9 @@ pub(super) enum ProcessEvent {
     /// Another thread has computed the results of programs.
     Prepared(Box<quorate_protocol::Preparation>),
     /// Another thread reads or loads blocks.
-    BlockJob(quorate_protocol::internal::BlockJob),
+    BlockJob(quorate_protocol::BlockJob),
     BlockResult {
-        result: quorate_protocol::internal::BlockResult,
+        result: quorate_protocol::BlockResult,
         is_load: bool,
     },
     Timer(Timer),

@@ -4,8 +4,7 @@ use super::World;
 use quorate_api::atomic::program::{Held, Logic, Program, Updated};
 use quorate_api::atomic::{ATOMICS, Atomic, Update};
 use quorate_api::{Operation, Request};
-use quorate_protocol::internal::Signal;
-use quorate_protocol::{ClientTag, Preparation, apply_atomic};
+use quorate_protocol::{ClientTag, Input, Preparation, apply_atomic};
 use quorate_strategies::NodeId;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -51,6 +50,6 @@ impl World {
             }
         }
         self.preparations += 1;
-        self.step(node, Signal::Prepared(preparation.round));
+        self.step(node, Input::Prepared(preparation.round));
     }
 }

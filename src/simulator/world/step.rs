@@ -10,9 +10,8 @@ use bytes::Bytes;
 use quorate_api::{Failure, Message, Reply};
 use quorate_config::SyncPolicy;
 use quorate_faults::MessageKind;
-use quorate_protocol::internal::{self, Output, Signal, Task};
 use quorate_protocol::storage::{BOOTSTRAPPED, needs_sync};
-use quorate_protocol::{ClientTag, Effect, Input, Ticket, Timer};
+use quorate_protocol::{ClientTag, Effect, Input, Output, Task, Ticket, Timer};
 use quorate_storage::{Engine, Write};
 use quorate_strategies::NodeId;
 use std::ops::Bound;
@@ -29,6 +28,12 @@ const OUTBOX_US: u64 = 1_000_000;
 /// With true, each disk serves one read at a time from now on, in the order of their arrival.
 pub fn set_serial_reads(world: &mut World, is_serial: bool) {
     world.has_serial_reads = is_serial;
+}
+
+/// The other inputs are in the log already, or too long for it.
+fn is_noted(input: &Input) -> bool {
+    use Input::{Block, Introduced, LoaderFree, Order, Placed, Prepared};
+    !matches!(input, Order(..) | Introduced(..) | Placed(_) | Prepared(_) | Block(_) | LoaderFree)
 }
 
 impl World {
@@ -60,14 +65,14 @@ impl World {
             ProcessEvent::CreateKeyspace(keyspace) => {
                 self.step(node, Input::CreateKeyspace { tag: OPERATOR, keyspace });
             }
-            ProcessEvent::Order(order) => self.step(node, Signal::Order(OPERATOR, order)),
+            ProcessEvent::Order(order) => self.step(node, Input::Order(OPERATOR, order)),
             ProcessEvent::Resize(factor, change) => {
                 self.step(node, Input::Resize { tag: OPERATOR, factor, change });
             }
             ProcessEvent::Space => self.step(node, Input::Space(self.machines[index(node)].space)),
             ProcessEvent::Disconnected(peer) => self.step(node, Input::Disconnected { peer }),
             ProcessEvent::Worked => self.worked(node),
-            ProcessEvent::Placed(placed) => self.step(node, Signal::Placed(placed)),
+            ProcessEvent::Placed(placed) => self.step(node, Input::Placed(placed)),
             ProcessEvent::Prepared(preparation) => self.prepared(node, &preparation),
             ProcessEvent::BlockJob(job) => self.run_block_job(node, job),
             ProcessEvent::BlockResult { result, is_load } => {
@@ -96,7 +101,7 @@ impl World {
             return self
                 .step(to, Input::Stranger { epoch: packet.header.epoch, is_foreign: false });
         }
-        defaults.into_iter().for_each(|it| self.step(to, Signal::Introduced(from, it)));
+        defaults.into_iter().for_each(|it| self.step(to, Input::Introduced(from, it)));
         self.note(Note::Arrives(&packet));
         let Packet { header, messages, .. } = packet;
         self.step(to, Input::Peer { header, messages });
@@ -122,30 +127,25 @@ impl World {
     }
 
     /// Steps a node, and then again with whatever memory answers at once.
-    pub(super) fn step(&mut self, node: NodeId, signal: impl Into<Signal>) {
-        self.take_signal(node, signal.into());
-    }
-
-    fn take_signal(&mut self, node: NodeId, signal: Signal) {
+    pub(super) fn step(&mut self, node: NodeId, input: Input) {
         if self.machines[index(node)].search.is_some() {
-            return self.step_seeker(node, signal);
+            return self.step_seeker(node, input);
         }
-        let mut next = Some(signal);
-        while let Some(signal) = next {
-            // The other signals are in the log already, or too long for it.
-            if let Signal::Input(input) = &signal {
-                self.note(Note::Takes(node, input));
+        let mut next = Some(input);
+        while let Some(input) = next {
+            if is_noted(&input) {
+                self.note(Note::Takes(node, &input));
                 self.stats.steps += 1;
             }
             let machine = &mut self.machines[index(node)];
             let now = clock::read(&machine.clock, self.now_us);
             let Some(process) = machine.process.as_mut() else { return };
             let mut output = std::mem::take(&mut self.output);
-            internal::set_backlog(&mut process.node, process.cpu.backlog());
-            internal::step(&mut process.node, now, signal, &mut output);
+            process.node.set_backlog(process.cpu.backlog());
+            process.node.step(now, input, &mut output);
             self.carry_out(node, &mut output);
             self.output = output;
-            next = self.inputs.pop_front().map(Signal::Input);
+            next = self.inputs.pop_front();
         }
     }
 
@@ -353,7 +353,7 @@ impl World {
         let machine = &mut self.machines[index(node)];
         if let Some(process) = &mut machine.process {
             let cpu_us = self.cpu_us_per_message.unwrap_or(0);
-            internal::set_service_us(&mut process.node, cpu_us + took_us);
+            process.node.set_service_us(cpu_us + took_us);
         }
         if machine.read_fails(&mut self.random) {
             return Err(IO_ERROR.to_string());
@@ -378,7 +378,7 @@ impl World {
             return;
         }
         // Nobody waits for these writes, so they need no tickets.
-        internal::seal(&mut process.node, false, &mut process.saves.writes);
+        process.node.seal(false, &mut process.saves.writes);
         let bytes = process.saves.writes.iter().map(Write::bytes).sum();
         let slow_us = slow_us + machine.disk_fault.write_us(bytes);
         process.committing = Some(std::mem::take(&mut process.saves));

@@ -9,7 +9,6 @@ use crate::world::World;
 use bytes::Bytes;
 use quorate_api::scan::{Detail, Entry, GapKind, Page, Scan};
 use quorate_api::{Operation, Reply};
-use quorate_protocol::internal::refuses_for_loss;
 use quorate_protocol::topology::SYSTEM_PREFIX;
 use quorate_protocol::{cursor, storage};
 use quorate_strategies::conflict::Answer;
@@ -96,7 +95,7 @@ impl Checker {
         let is_linearizable = self.is_linearizable(get);
         let coordinator = world.node(get.request.node).filter(|_| detail == Detail::Records);
         // A backup saves what is left, and reports the loss.
-        if coordinator.is_some_and(|it| refuses_for_loss(it, &get.request.key)) {
+        if coordinator.is_some_and(|it| it.refuses_for_loss(&get.request.key)) {
             self.leave_out(get, Excuse::AwaitsConsent);
             return Ok(());
         }
