@@ -15,7 +15,6 @@ use std::fmt;
 
 /// The settings of one member that bear on guarantees. They may differ between members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Defaults {
     pub r: Level,
     pub w: Level,
@@ -27,7 +26,6 @@ pub struct Defaults {
 /// What a read does about the stale replicas that it meets.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ReadRepair {
     #[default]
     Blocking,
@@ -56,7 +54,6 @@ impl Defaults {
 /// Which acknowledged writes a read sees, from weak to strong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Reads {
     Eventual,
     /// All, but two writes need not meet, so only the clocks say which is later.
@@ -81,7 +78,6 @@ impl fmt::Display for Reads {
 
 /// The guarantees of one keyspace, whichever members coordinate its requests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Guarantees {
     /// None: the keys outside all keyspaces.
     pub keyspace: Option<String>,

@@ -3,7 +3,6 @@
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Job {
     /// Reads the ranges that the Merkle summary lacks.
     Summary,
@@ -67,7 +66,6 @@ impl Job {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Amount {
     pub records: u64,
     /// Of their keys and values.
@@ -83,7 +81,6 @@ impl Amount {
 
 /// What a job has done since its node started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Cost {
     /// By scans of the node's own disk.
     pub read: Amount,
@@ -94,7 +91,6 @@ pub struct Cost {
 
 /// A job that is running.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Progress {
     /// A [`Job::name`], perhaps of a later release.
     pub job: String,

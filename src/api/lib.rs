@@ -15,7 +15,8 @@
 //!   always  Heartbeat to every peer; Gossip and GossipReply with one peer at a time
 //!           Compare and Records with one owner at a time: anti-entropy
 //!           Collect to all owners of a tombstone that each of them has
-//!   once    Fetch to the other owners, from a node with an empty disk
+//!   rarely  AskBlock or FetchMissing to the other owners, from a node that lacks its data
+//!           Epoch, Offer, Intent and Vote, when the members or their agreement change
 //! ```
 //!
 //! A coordinator sends the same messages to its own replica as to a remote one. Messages travel in

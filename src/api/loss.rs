@@ -10,7 +10,6 @@ pub const DISKS: &str = "disks";
 
 /// Members have lacked their data at the same time, and some writes may have been on them alone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Loss {
     /// The epoch that last recorded it.
     pub epoch: u64,

@@ -17,7 +17,6 @@ pub const SAMPLES_MAX: usize = 2_048;
 
 /// Asks a member to measure. It is repeated until the member has finished.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Measure {
     pub id: u64,
     pub epoch: u64,
@@ -32,7 +31,6 @@ impl Measure {
 
 /// Answers each [`Measure`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Measured {
     pub id: u64,
     pub finding: Finding,
@@ -46,7 +44,6 @@ impl Measured {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Finding {
     NotYet,
     /// Why its records cannot be read.
@@ -60,7 +57,6 @@ pub enum Finding {
 
 /// The latest plan that a node was asked for.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Plan {
     pub id: u64,
     /// It can be carried out only in this epoch.
@@ -76,7 +72,6 @@ impl Plan {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Stage {
     /// These members have not finished.
     Measuring(Vec<NodeId>),
@@ -86,7 +81,6 @@ pub enum Stage {
 
 /// What a plan would change.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Forecast {
     /// False: the strategy leaves all as it is.
     pub has_changes: bool,
@@ -97,7 +91,6 @@ pub struct Forecast {
 
 /// Each pair has the amount now and afterwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct NodeForecast {
     /// Of the measured ones, if the owners of a range share them equally.
     pub requests: [f64; 2],

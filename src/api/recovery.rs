@@ -13,7 +13,6 @@ pub const RECOVERY: &str = "recovery";
 
 /// One recovery in the history of a cluster. Epochs of different histories cannot be compared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Recovery {
     /// Random.
     pub id: u64,

@@ -29,6 +29,7 @@
 //!
 //! # Caveats
 //!
+//! * Nodes of releases before 0.4.0 are refused.
 //! * A request that the user's roles do not allow fails as `Invalid`.
 //! * If a node is suspended, the client avoids it after 0.2 s, and fails its open requests after
 //!   0.75 s.

@@ -9,7 +9,6 @@ use std::time::{Duration, SystemTime};
 
 /// A plan that [`Client::rebalance`] can carry out, until the cluster enters another epoch.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct RebalancePlan {
     pub forecast: Forecast,
     /// The node that has made it.

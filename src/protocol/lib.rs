@@ -1,9 +1,11 @@
-//! The protocol of a node, as a state machine without I/O: `step(now, input) -> effects`.
+//! The protocol of a node, as a state machine without I/O: [`Node::start`], then [`Node::step`].
 //!
 //! This code opens no socket, reads no clock, starts no thread and uses no disk. It gets the time
 //! with every input. If it needs a record from the disk, it returns an effect that asks for it, and
 //! gets the record with a later input. So the same code runs in a real process, in the simulator
 //! and in a benchmark. The code that calls `step` and carries out the effects is called the shell.
+//! It gives the node a [`Start`], and then one [`Input`] at a time. Each step appends to its
+//! [`Output`].
 //!
 //! ```text
 //!              Input                        Node                          Effect
@@ -29,7 +31,7 @@
 //! | Module | Job |
 //! |---|---|
 //! | `cluster` | Settings, members, the owners of a key, quorums, and storage keys |
-//! | `io` | Inputs, effects, the status and the counters |
+//! | `io` | Effects, events, the status and the counters |
 //! | `time` | The clock for versions, the clocks of peers, pauses, and time that has passed |
 //! | `records` | Keyspaces, and what a record means under quorums and under Paxos |
 //! | `membership` | Heartbeats, failure detection, gossip, and whom a read asks |

@@ -4,7 +4,7 @@
 //! ```text
 //!   scenario/ ──┐                 SimEvent            Input
 //!   explore/ ───┼─► World ◄─► event queue ───► machine ───► protocol::Node, the real one
-//!   experiment ─┘     │ ▲     (time, sequence)  clock, disk ◄─── Effect
+//!   experiment ─┘     │ ▲     (time, sequence)  clock, disk ◄─── Output
 //!       SimOutput ◄───┘ └───────── network ◄──────── packets
 //! ```
 //!
@@ -29,8 +29,9 @@
 //!   connection loses many packets at once. A cut link is similar to that.
 //! * All messages that a node sends to a peer in one step are one packet. Under load, a real node
 //!   combines the messages of several steps.
-//! * Computing takes no time. So latencies do not include the CPU, and the load is never too high.
-//! * The LSM engine does not run here.
+//! * Computing takes no time, unless the CPU model is on (`world/cpu.rs`). That gives each message
+//!   a fixed time, and sheds load by the rules of the server.
+//! * No real engine runs here, so there are no flushes, compactions or write stalls.
 //! * Each host has one node. A member has a rack only once an order has given it one.
 
 mod clock;
@@ -51,21 +52,13 @@ mod tests;
 pub mod text;
 mod world;
 
-/// Plumbing for the other crates of this project. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::explore::coverage::{excuses, excuses_so_far};
-    pub use crate::explore::guided::guided_by;
-    pub use crate::explore::search::{Search, Stopped};
-    pub use crate::page::{Checks, Narrowing, PAGE_START, PageError, Story};
-    pub use crate::world::{consent_from_now, rebalance, set_serial_reads};
-}
-
 pub use clock::WALL_START_US;
 pub use config::{Config, DiskSpeed};
 pub use log::Log;
+pub use page::{Checks, Narrowing, PAGE_START, PageError, Story};
 pub use quorate_faults::{Delay, InvalidDelay, Link, Model};
 pub use quorate_protocol::Event;
 pub use random::{Purpose, stream};
 pub use stats::SimStats;
 pub use world::{Change, Crash, InvalidAction, SimOutput, StartOptions, World};
+pub use world::{consent_from_now, rebalance, set_serial_reads};

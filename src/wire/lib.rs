@@ -20,8 +20,8 @@
 //!
 //! # Caveats
 //!
-//! Fields are positional, so format 9 cannot change; `tests/fixtures` pins it. A hello tells
-//! the other side what else it supports.
+//! Fields are positional, so format 9 cannot change; `tests/pinned.rs` pins it. A hello tells the
+//! other side what else it supports. A new message between nodes gets a name: see `named.rs`.
 
 mod bounded;
 mod codec;

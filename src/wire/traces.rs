@@ -8,7 +8,6 @@ use quorate_api::trace::Trace;
 
 /// A reply, with the trace of its request if one is wanted.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct TracedReply {
     pub reply: Reply,
     pub trace: Option<Box<Trace>>,

@@ -431,9 +431,9 @@ mod tests {
                 serde_json::from_str(json).expect("valid settings");
             serde_json::json!(choice)["hash_slots"].to_string()
         };
-        let released = serde_json::json!({"slots": 16_384, "hash_tags": true, "seed": 0});
-        assert_eq!(written(r#""hash_slots""#), released.to_string());
-        assert_eq!(written(r#"{"hash_slots": {"balance": "first"}}"#), released.to_string());
+        let earlier = serde_json::json!({"slots": 16_384, "hash_tags": true, "seed": 0});
+        assert_eq!(written(r#""hash_slots""#), earlier.to_string());
+        assert_eq!(written(r#"{"hash_slots": {"balance": "first"}}"#), earlier.to_string());
         assert!(written(r#"{"hash_slots": {"balance": "all"}}"#).contains(r#""balance":"all""#));
     }
 

@@ -10,7 +10,7 @@ use super::installed;
 use crate::Family;
 
 /// The built-in strategies of 0.3.0. These lists never change.
-const RELEASED: [(&str, &[&str]); 7] = [
+const OF_0_3_0: [(&str, &[&str]); 7] = [
     ("partitioning", &["vnodes", "hash_slots", "ranges"]),
     ("conflict", &["lww", "vector_clock", "crdt"]),
     ("compaction", &["leveled", "size_tiered", "lazy_leveled", "time_window", "unified"]),
@@ -24,8 +24,8 @@ const MARK: &str = "quorate.";
 
 /// Whether a built-in strategy of this name yields to another crate's. A default never does.
 pub(crate) fn yields<F: Family>(name: &str) -> bool {
-    let is_released = RELEASED.iter().any(|it| it.0 == F::NAME && it.1.contains(&name));
-    crate::registry::any::FAMILIES.contains(&F::NAME) && !is_released && name != F::DEFAULT
+    let is_old = OF_0_3_0.iter().any(|it| it.0 == F::NAME && it.1.contains(&name));
+    crate::registry::any::FAMILIES.contains(&F::NAME) && !is_old && name != F::DEFAULT
 }
 
 /// The name of one of this program's strategies in data folders and between nodes.
@@ -77,9 +77,9 @@ mod tests {
     use crate::{Conflict, Partitioning};
 
     #[test]
-    fn the_released_names_are_all_there() {
+    fn the_names_of_0_3_0_are_all_there() {
         let all = AnyChoice::all();
-        for (family, names) in RELEASED {
+        for (family, names) in OF_0_3_0 {
             let has = |name| all.iter().any(|it| (it.family(), it.name()) == (family, name));
             assert!(names.iter().copied().all(has), "{family}");
         }

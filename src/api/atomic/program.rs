@@ -13,7 +13,6 @@ use std::sync::Arc;
 
 /// All that an update may depend on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Held {
     /// None if it is absent or has expired.
     pub value: Option<Payload>,
@@ -37,7 +36,6 @@ impl Held {
 
 /// What an update makes of a key.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Updated {
     /// None: the key stays as it is. `Some(None)` deletes it.
     pub write: Option<Option<Payload>>,
@@ -61,7 +59,6 @@ pub trait Logic: Any + Send + Sync + UnwindSafe + RefUnwindSafe {
 
 /// The logic, and what the coordinator must know of it in advance.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Program {
     pub logic: Arc<dyn Logic>,
     /// The size of its operands.

@@ -29,7 +29,6 @@ impl Keyspace {
 
     /// The feature without which it cannot be created. An older node would take the keys of the
     /// Redis databases for those of database 0.
-    #[doc(hidden)]
     pub fn feature(&self) -> &'static str {
         if self.redis_databases().is_some() { REDIS } else { super::KEYSPACES }
     }
@@ -40,7 +39,6 @@ impl Keyspace {
     }
 
     /// The Redis database of a stored key, in a cluster with this keyspace of databases.
-    #[doc(hidden)]
     pub fn database_of(key: &[u8], databases: Option<&Keyspace>) -> Option<u8> {
         let Some(keyspace) = databases else { return Some(0) };
         let mut all = keyspace.redis_databases()?;
@@ -51,7 +49,6 @@ impl Keyspace {
     }
 
     /// The definition with which a cluster that may have keys in database 0 adds it.
-    #[doc(hidden)]
     pub fn sparing_database_zero(self) -> Keyspace {
         match self.redis_databases() {
             Some(_) => Keyspace { name: NAMES[1].into(), ..self },

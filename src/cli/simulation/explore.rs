@@ -7,10 +7,11 @@ use crate::cli::output::{FAILED, print, say, sentence};
 use crate::cli::program;
 use crate::cli::strategies::laws;
 use quorate_simulator::explore::{
-    Coverage, Faults, FoundViolation, Plan, ScenarioOptions, Shrunk, Summary, shrink,
+    Coverage, Faults, FoundViolation, Plan, ScenarioOptions, Search, Shrunk, Stopped, Summary,
+    excuses, guided_by, shrink,
 };
-use quorate_simulator::internal::{Checks, Search, Stopped, Story, excuses, guided_by};
 use quorate_simulator::scenario::Statement;
+use quorate_simulator::{Checks, Story};
 use quorate_strategies::registry::is_snake_case;
 use std::io::IsTerminal;
 use std::process::ExitCode;

@@ -3,8 +3,8 @@
 use crate::cli::output::replace::{PUBLIC, replace};
 use crate::cli::output::say;
 use anyhow::{Context, anyhow, ensure};
-use quorate_simulator::internal::{Narrowing, PAGE_START, PageError, Story};
 use quorate_simulator::text::{DURATION, format_duration, parse_duration};
+use quorate_simulator::{Narrowing, PAGE_START, PageError, Story};
 use std::ffi::OsString;
 use std::fs::File;
 use std::io::{ErrorKind, Read};

@@ -6,10 +6,9 @@ use crate::cli::arguments::read_text;
 use crate::cli::output::{FAILED, print, say};
 use crate::cli::program::breaches;
 use anyhow::Context;
-use quorate_simulator::Log;
-use quorate_simulator::explore::Checker;
-use quorate_simulator::internal::{Checks, PageError, Story, excuses_so_far};
+use quorate_simulator::explore::{Checker, excuses_so_far};
 use quorate_simulator::scenario::{NoObserver, Observer, Player, ScenarioError, Script};
+use quorate_simulator::{Checks, Log, PageError, Story};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 

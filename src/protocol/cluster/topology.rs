@@ -48,7 +48,6 @@ pub struct ClusterState {
 
 /// All that is agreed in one epoch. Its JSON is also a valid [`ClusterState`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct EpochState {
     #[serde(flatten)]
     pub members: ClusterState,

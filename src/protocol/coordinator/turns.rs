@@ -29,9 +29,7 @@ use xxhash_rust::xxh3::xxh3_64;
 const RIDERS: usize = 256;
 
 /// Programs that the shell must prepare, before it calls [`crate::Node::prepared`] with `round`.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Preparation {
     pub round: RequestId,
     pub held: Held,

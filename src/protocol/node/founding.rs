@@ -36,7 +36,6 @@ const SHARED: &str =
 
 /// What a node says when asked for its cluster.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Answer {
     /// It has an empty folder, too, and a file with this fingerprint.
     Seeks(u64),
@@ -48,7 +47,6 @@ pub enum Answer {
 
 /// How a node starts.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Start {
     /// The fingerprint and the state of its cluster. None: it founds the one in its file.
     pub cluster: Option<(u64, EpochState)>,
@@ -56,7 +54,6 @@ pub struct Start {
 
 /// Why a node neither founds nor returns.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Wait {
     #[error("has an empty folder, and listens for an existing cluster for 5 s")]
     Listening,

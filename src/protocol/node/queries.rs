@@ -45,13 +45,11 @@ impl Node {
     }
 
     /// The request of a message that this node sends, if no client depends on when it arrives.
-    #[doc(hidden)]
     pub fn can_do_without(&self, to: NodeId, message: &Message, now: Now) -> Option<RequestId> {
         self.coordinator.can_do_without(to, message, now.mono_us)
     }
 
     /// Whether the client of such a request has no reply yet.
-    #[doc(hidden)]
     pub fn is_waiting(&self, id: RequestId) -> bool {
         self.coordinator.is_waiting(id)
     }
@@ -105,7 +103,6 @@ impl Node {
         self.settings.limits.in_flight
     }
 
-    #[doc(hidden)]
     #[inline]
     pub fn limits(&self) -> &quorate_config::Limits {
         &self.settings.limits
@@ -188,7 +185,6 @@ impl Node {
     }
 
     /// What keeps this node from doing its part in requests.
-    #[doc(hidden)]
     pub fn condition(&self) -> Condition {
         let (view, bootstrap) = (self.view(), self.receiver.bootstrap());
         let lacking = bootstrap.into_iter().flat_map(|it| it.lacking());
@@ -209,7 +205,6 @@ impl Node {
     }
 
     /// Who owns what in this epoch, and by which rules.
-    #[doc(hidden)]
     pub fn layout(&self) -> Layout {
         let (settings, factor) = (&self.settings, self.settings.replication.factor());
         let after = settings.next.as_ref().map(|next| Side {
@@ -316,7 +311,6 @@ impl Node {
     }
 
     /// The keyspace of the numbered Redis databases.
-    #[doc(hidden)]
     pub fn redis_keyspace(&self) -> Option<&quorate_api::keyspace::Keyspace> {
         self.keyspaces.of_redis()
     }

@@ -6,7 +6,7 @@ use crate::storage::{BackgroundScan, Range};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_engine::Write;
-use quorate_protocol::{Effect, Input, Ticket, internal};
+use quorate_protocol::{Effect, Input, Ticket};
 
 /// A round loads records of so many bytes. Then it leaves them to the readers, even those that are
 /// in memory: each costs time by its size, and one batch can ask for thousands.

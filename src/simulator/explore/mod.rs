@@ -56,11 +56,12 @@ mod shrink;
 mod tests;
 
 pub use checker::{Checker, Invariant, Outcomes, Violation};
-pub use coverage::Coverage;
+pub use coverage::{Coverage, excuses, excuses_so_far};
 pub use fault::{Fault, Faults, UnknownFault};
 pub use generate::{ScenarioOptions, generate};
-pub use guided::Guided;
+pub use guided::{Guided, guided_by};
 pub use plan::Plan;
 pub use run::{FoundViolation, Run, Totals, play};
+pub use search::{Search, Stopped};
 pub use seeds::{Summary, cover_seeds, explore_seeds};
 pub use shrink::{Shrunk, shrink};

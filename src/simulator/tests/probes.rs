@@ -184,7 +184,7 @@ fn serial_reads_queue_for_the_disk() {
         let mut config = Config::of(1, 1);
         (config.cluster.replication.n, config.disk.read) = (1, Delay::constant_us(10 * MS));
         let mut world = started(World::stopped(config, Log::Off).unwrap());
-        internal::set_serial_reads(&mut world, is_serial);
+        set_serial_reads(&mut world, is_serial);
         (1..=4).for_each(|tag| world.submit(NodeId(1), tag, get("key")).unwrap());
         let is_reply = |it: &&_| matches!(it, SimOutput::Reply { .. });
         assert_eq!(run(&mut world, 25 * MS).iter().filter(is_reply).count(), replies);

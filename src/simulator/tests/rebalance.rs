@@ -2,7 +2,7 @@
 
 use super::maintenance::restart;
 use super::*;
-use crate::internal::rebalance;
+use crate::rebalance;
 use quorate_api::cluster::FEATURES;
 use quorate_api::order::Order;
 use quorate_api::placement::REBALANCING;

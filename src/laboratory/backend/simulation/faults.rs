@@ -7,7 +7,7 @@ use crate::common::error::Error;
 use crate::injection::dispatch::CONSENT_INTERVAL;
 use crate::injection::dispatch::Nodes;
 use quorate_faults::Conditions;
-use quorate_simulator::internal::consent_from_now;
+use quorate_simulator::consent_from_now;
 use quorate_strategies::NodeId;
 use std::ops::RangeInclusive;
 

@@ -98,7 +98,7 @@ impl Bench<'_> {
         harness.loaded = Some(harness.moment());
         harness.world.set_network(network);
         harness.world.set_cpu_us_per_message(planned.cluster.cpu_us_per_message.unwrap_or(0));
-        quorate_simulator::internal::set_serial_reads(&mut harness.world, planned.serial_reads);
+        quorate_simulator::set_serial_reads(&mut harness.world, planned.serial_reads);
         let (faults, phases) = (&cast(&planned.faults, planned), self.phases);
         let clock = Clock::Virtual(harness.clock());
         let mut backend = SimulatedTrial { harness, planned, phases, faults, tokens, clock };

@@ -7,7 +7,6 @@ use quorate_api::atomic::{Atomic, Condition, Expiry, Report, Status, Update};
 use quorate_strategies::conflict::Payload;
 
 /// None: it is a program that the shell must prepare first.
-#[doc(hidden)]
 pub fn apply_atomic(atomic: &Atomic, held: &Held) -> Option<Updated> {
     if let Update::Program(program) = &atomic.update {
         return program.logic.run(held);

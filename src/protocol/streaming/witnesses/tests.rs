@@ -56,7 +56,7 @@ fn a_disk_that_is_read_anew_has_lost_nothing() {
 
 #[test]
 fn the_marks_keep_their_bytes() {
-    let released = Disk::from([
+    let pinned = Disk::from([
         ("ngaps".into(), b"\0\0\x01\0\0\0\0\0\0\x06\x23\x9b\x5a\x2c\x00\x01"[..].into()),
         ("nlatest".into(), b"\0\x06\x23\x9b\x5a\x2c\x00\x01"[..].into()),
         ("npeers".into(), b"\0\0\0\0\0\0\0\x02\0\0\0\0\0\0\x01\x03"[..].into()),
@@ -65,8 +65,8 @@ fn the_marks_keep_their_bytes() {
     let (mut disk, mut node) = (Disk::new(), start(&Disk::new(), 0));
     node.told(PEER, 259);
     let mark = commit(&mut node, &mut disk);
-    assert_eq!(disk, released);
-    let node = start(&released, 1);
+    assert_eq!(disk, pinned);
+    let node = start(&pinned, 1);
     assert_eq!((node.durable, node.echo_for(PEER)), (mark, 259));
 }
 
