@@ -6,7 +6,7 @@ use crate::error::ClusterError;
 use quorate_client::{Description, Descriptions};
 use quorate_protocol::availability::{Availability, Layout, Side};
 use quorate_server::internal::witness;
-use quorate_strategies::internal::read_written;
+use quorate_strategies::registry::read_written;
 use std::sync::Arc;
 
 fn layout(view: &Description) -> Result<Layout, ClusterError> {

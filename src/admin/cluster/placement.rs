@@ -6,8 +6,8 @@ use quorate_api::cluster::Hello;
 use quorate_api::factor::Factor;
 use quorate_api::placement::PlacementState;
 use quorate_client::Description;
-use quorate_strategies::internal::read_written;
 use quorate_strategies::partitioning::Partitioner;
+use quorate_strategies::registry::read_written;
 use quorate_strategies::{Choice, Member, Partitioning, Topology};
 use quorate_wire::StatusReply;
 

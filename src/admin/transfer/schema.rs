@@ -119,7 +119,7 @@ impl Description {
 
     /// The strategy of keys outside all keyspaces.
     pub fn default_conflict(&self) -> Result<Choice<Conflict>, ClusterError> {
-        let conflict = quorate_strategies::internal::read_written(&self.conflict);
+        let conflict = quorate_strategies::registry::read_written(&self.conflict);
         conflict.map_err(ClusterError::UnknownStrategy)
     }
 

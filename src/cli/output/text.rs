@@ -1,7 +1,7 @@
 //! How wide the text on standard output may be, and how it shows sizes and strategies.
 
 pub use quorate_report::text::{TextTable, wrap};
-use quorate_strategies::internal::unmarked;
+use quorate_strategies::registry::unmarked;
 use serde_json::Value;
 
 /// Used where neither the terminal nor `COLUMNS` tells a width.

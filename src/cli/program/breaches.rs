@@ -2,9 +2,9 @@
 //! a trial. Experiments and nodes have their own ways.
 
 use crate::cli::output::{FAILED, say};
-use quorate_strategies::internal::{
-    BreachKind, Scope, TIMEOUT_VARIABLE, caught, has_outside, on_breach, timeout,
-};
+use quorate_strategies::guard::{BreachKind, Scope, caught, on_breach};
+use quorate_strategies::registry::has_outside;
+use quorate_watchdog::{TIMEOUT_VARIABLE, timeout};
 use std::process::ExitCode;
 
 /// Runs a command. A breach that ends it becomes its error, and a call that hangs ends the process.

@@ -30,7 +30,7 @@ use crate::plan::{Plan, Planned};
 use quorate_report::RunWriter;
 use quorate_report::record::Trial;
 use quorate_report::store::hosts::HostUse;
-use quorate_strategies::internal::Breach;
+use quorate_strategies::guard::Breach;
 use std::path::Path;
 use std::sync::Arc;
 

@@ -7,7 +7,8 @@ use crate::plan::Planned;
 use quorate_laws::Checked;
 use quorate_laws::Report;
 use quorate_report::record::StrategyFinding;
-use quorate_strategies::internal::{AnyChoice, Breach};
+use quorate_strategies::guard::Breach;
+use quorate_strategies::registry::AnyChoice;
 use rayon::prelude::*;
 
 #[derive(Default)]

@@ -14,7 +14,7 @@ use quorate_report::record::{Design, RunInfo, Trial};
 use quorate_report::store::hosts::HostUse;
 use quorate_report::store::{hosts, read_findings, read_spec};
 use quorate_report::{ReportError, RunWriter, Summary};
-use quorate_strategies::internal::Breach;
+use quorate_strategies::guard::Breach;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -29,7 +29,7 @@ use crate::settings::spec::Stage;
 use quorate_report::RunWriter;
 use quorate_report::record::{Measure, Trial};
 use quorate_report::store::hosts::HostUse;
-use quorate_strategies::internal::{Breach, Scope, caught};
+use quorate_strategies::guard::{Breach, Scope, caught};
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
 
