@@ -111,7 +111,7 @@ impl Driver {
         self.carry_out();
         if self.state.search.is_none() {
             let State { seal, saves, .. } = &mut self.state;
-            internal::seal(&mut self.node, is_last, seal);
+            self.node.seal(is_last, seal);
             seal.drain(..).for_each(|write| saves.push(0, write));
         }
     }
@@ -139,7 +139,7 @@ impl Driver {
                 };
                 self.state.loaded_bytes += result.iter().flatten().map(Bytes::len).sum::<usize>();
                 // To time a read from memory would take about as long as the read.
-                internal::set_service_us(&mut self.node, 0);
+                self.node.set_service_us(0);
                 self.step(Input::Loaded { ticket, result });
                 // Otherwise all that a round reads would be in memory at once.
                 if let Some(answer) = self.state.output.effects.pop_if(|it| it.answers_read()) {
