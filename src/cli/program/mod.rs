@@ -17,7 +17,7 @@ pub const BUILD: Build = Build {
 /// crate.
 pub fn name() -> String {
     let own = quorate_laboratory::program::arguments().into_iter().next();
-    let own = own.filter(|_| quorate_strategies::internal::has_outside());
+    let own = own.filter(|_| quorate_strategies::registry::has_outside());
     own.map_or("quorate".into(), |it| it.to_string_lossy().into_owned()) + &python::options()
 }
 

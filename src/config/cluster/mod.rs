@@ -12,7 +12,7 @@ mod warnings;
 use crate::{EngineConfig, Limits, Profile, RedisCounts, RedisMulti, Replication, Timing, Tls};
 use quorate_api::keyspace::Keyspace;
 use quorate_schema::{OutOfRange, check};
-use quorate_strategies::internal::AnyChoice;
+use quorate_strategies::registry::AnyChoice;
 use quorate_strategies::{
     Choice, Compaction, Conflict, Detection, Handoff, Partitioning, Repair, Selection,
 };
