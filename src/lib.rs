@@ -15,9 +15,9 @@
 //! An experiment starts its nodes by running the current executable again. Run experiments on real
 //! processes only from a program whose `main` calls [`main`].
 
-pub mod cli;
+// For the Python package, and for the generator of the reference.
 #[doc(hidden)]
-pub mod internal;
+pub mod cli;
 
 pub use bytes::Bytes;
 pub use quorate_api as message;
@@ -55,5 +55,5 @@ pub use tikv_jemallocator::Jemalloc as Allocator;
 
 /// Runs the `quorate` command line with these strategies. Call it first in your own `main`.
 pub fn main(registry: Registry) -> std::process::ExitCode {
-    internal::main(Some(registry))
+    cli::main(Some(registry))
 }

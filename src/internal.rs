@@ -1,3 +1,0 @@
-//! The entry point of the command line.
-
-pub use crate::cli::main;
