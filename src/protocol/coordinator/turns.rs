@@ -28,7 +28,7 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The most riders from each queue.
 const RIDERS: usize = 256;
 
-/// Programs that the shell must prepare, before it calls [`crate::Node::prepared`] with `round`.
+/// Programs that the shell must prepare, before it answers with [`crate::Input::Prepared`].
 #[derive(Clone, Debug)]
 pub struct Preparation {
     pub round: RequestId,

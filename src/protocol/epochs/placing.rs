@@ -33,7 +33,7 @@ pub struct Placing {
     present: Arc<Placement>,
 }
 
-/// Its result, for [`crate::Node::placed`].
+/// Its result, for [`crate::Input::Placed`].
 #[derive(Clone, Debug)]
 pub struct Placed {
     intent: Intent,
