@@ -644,7 +644,7 @@ fn callers_and_peers_before_0_4_0_are_refused_and_change_nothing() {
         assert!(said.contains("roll to 0.4.0 first, or stop all nodes"), "{said}");
     }
     assert!(!status().to_string().contains("east"));
-    assert!(put(&cluster, 1, "/v1/kv/k?level=all", "v").status < 300);
+    assert!(put(&cluster, 1, "/v1/kv/k?w=all", "v").status < 300);
 }
 
 fn fingerprint(cluster: &Cluster) -> u64 {
