@@ -36,6 +36,8 @@ pub(super) struct Machine {
     pub is_formatted: bool,
     /// The disk was replaced, and its node has not been admitted since.
     pub is_blank: bool,
+    /// The disk is an image that was put back.
+    pub is_image: bool,
     /// Its search has ended with a new cluster, which has no data to lose yet.
     pub has_founded: bool,
     /// It was stopped before its node had joined, so that does not start by itself.
@@ -130,6 +132,7 @@ impl Machine {
             search: None,
             is_formatted: true,
             is_blank: false,
+            is_image: false,
             has_founded: false,
             is_off: false,
             has_left: false,
@@ -167,7 +170,7 @@ impl Machine {
         };
         self.disk.restore(&[]);
         self.adopt(state);
-        (self.boot, self.has_left) = (boot, false);
+        (self.boot, self.has_left, self.is_image) = (boot, false, true);
         [self.is_formatted, self.is_blank, self.has_founded, self.is_fenced] = flags;
         true
     }

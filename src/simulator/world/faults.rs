@@ -49,7 +49,7 @@ impl World {
         machine.is_off = false;
         if options.empty {
             machine.disk.replace();
-            machine.is_formatted = false;
+            (machine.is_formatted, machine.is_image) = (false, false);
         }
         if options.restored && !(options.image && machine.restore_image()) {
             machine.disk.restore(&[BOOTSTRAPPED, STREAMED]);

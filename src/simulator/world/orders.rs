@@ -150,6 +150,20 @@ impl World {
         self.files.found.is_none() && !left.is_empty() && left.into_iter().all(is_stranded)
     }
 
+    /// Whether all remaining members of some epoch are back on images that lack a later member.
+    /// They take no call from that one, so nobody can tell them of it.
+    pub(crate) fn has_stranded_images(&self) -> bool {
+        let outdated = |id: NodeId| {
+            let machine = &self.machines[index(id)];
+            let state = machine.is_image.then(|| ClusterState::of(&machine.settings));
+            state.filter(|it| self.has_unknown_owner(it))
+        };
+        let left = || self.ids().filter(|id| !self.has_removed(*id));
+        let are_all_outdated =
+            |state: ClusterState| left().all(|id| !state.has(id) || outdated(id).is_some());
+        left().filter_map(outdated).any(are_all_outdated)
+    }
+
     /// Whether a survivor has accepted a recovery that has not ended.
     pub(crate) fn is_recovering(&self) -> bool {
         let is_busy = |it: &Node| it.awaits_recovery() || it.cluster_state().is_recovering();

@@ -315,9 +315,11 @@ impl Checker {
             && self.may_fork(world)
     }
 
-    /// Whether founders that have lost their disks may never find the other members.
+    /// Whether nodes whose disks were lost or have gone back may never find the other members.
     pub(super) fn may_have_two_clusters(&self, world: &World) -> bool {
-        world.has_stranded_founders() || world.ids().any(|id| self.may_be_a_new_cluster(world, id))
+        world.has_stranded_founders()
+            || world.has_stranded_images()
+            || world.ids().any(|id| self.may_be_a_new_cluster(world, id))
     }
 
     /// Blank disks need an admission, unless they have founded the cluster anew or keep their data

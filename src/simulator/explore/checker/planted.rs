@@ -502,6 +502,26 @@ fn only_founders_that_all_skip_the_search_may_miss_a_later_member() {
 }
 
 #[test]
+fn only_images_of_all_earlier_members_may_miss_a_later_one() {
+    let text = |members: u16, then: &str| {
+        let (nodes, new) = (members + 1, format!("n{}", members + 1));
+        format!(
+            "cluster nodes={nodes} members={members} n={members} consent=2s; tick 1s; \
+             disk n1 snapshot; join {new}; tick 8s; {then}"
+        )
+    };
+    let image = "crash n1; tick 2s; restart n1 image; tick 30s";
+    let (found, counts) = try_to_play(&text(1, image)).unwrap();
+    assert_eq!((found, causes(&counts, Check::Progress)), (None, vec![Excuse::SecondCluster]));
+    // Before the image returns, and while another member of its epoch is intact.
+    for (members, before) in [(1, "tick 1s"), (3, image)] {
+        let read = |name| text(members, &format!("{before}; get n2 a level=all as={name}"));
+        assert_eq!(broken(&read("honest")), None, "{members}");
+        assert_eq!(broken(&read("stuck")), Some(Invariant::Availability), "{members}");
+    }
+}
+
+#[test]
 fn a_forced_removal_hides_nothing_before_or_after() {
     let event = "partition n1 | n2 n3; tick 5s; force_leave n1; tick 10s; put n1 k apart; crash n1";
     assert_eq!(are_found("nodes=3 n=1", event, Excuse::RemovedNodes), [true, true]);
