@@ -191,3 +191,40 @@ fn a_node_that_joins_like_another_has_its_own_redis_port() {
     joined.adopt(1, join.stderr(fs::File::create(joined.log_path(1)).unwrap()).spawn().unwrap());
     must(&cluster, 1, "cluster wait n2");
 }
+
+#[test]
+fn a_founder_on_a_copy_from_before_a_join_stops_serving_when_that_member_calls() {
+    let mut cluster = Cluster::prepare(2, &format!("replication: {{n: 1}}\n  {QUICK}"));
+    let seed = cluster.grpc(1);
+    for (node, other, first) in [(1, 2, String::new()), (2, 1, format!("join: [\"{seed}\"]\n"))] {
+        change_file(&cluster, node, |file| {
+            let alone = file.lines().filter(|it| !it.contains(&format!("{{id: {other},")));
+            alone.fold(first, |all, line| all + line + "\n")
+        });
+    }
+    cluster.spawn(1);
+    cluster.wait_ready(1);
+    write_all(&cluster, 1, "before");
+    cluster.kill(1);
+    let (folder, copy) = (cluster.data_path(1), cluster.data_path(1).with_extension("copy"));
+    assert!(common::output(Command::new("cp").arg("-Rp").args([&folder, &copy])).status.success());
+    cluster.restart(1);
+    cluster.spawn(2);
+    cluster.wait_ready(2);
+    (1..=2).for_each(|node| wait_for_members(&cluster, node, &[1, 2]));
+    (1..=2).for_each(|node| cluster.kill(node));
+    fs::remove_dir_all(&folder).unwrap();
+    fs::rename(&copy, &folder).unwrap();
+
+    // Alone, it records the loss in an epoch of its own.
+    cluster.restart(1);
+    common::until("a loss", || cluster.log(1).contains("may have been lost with the data of n1"));
+    cluster.spawn(2);
+    common::until("n1 is outdated", || folder.join("outdated").exists());
+    cluster.kill(2);
+    cluster.kill(1);
+    cluster.spawn(1);
+    cluster.wait_for(1, "/health/live", 200);
+    let refused = cluster.request(1, "GET", "/v1/kv/key0", &[], b"");
+    assert!(refused.text().contains("a later epoch have called"), "{}", refused.text());
+}

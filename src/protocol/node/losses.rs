@@ -18,6 +18,15 @@ fn affects_scan(loss: &Loss, routing: &Routing, locks: &[String], prefix: &[u8])
 }
 
 impl Node {
+    /// An epoch in which all members have recorded the loss of their own data may be one of a
+    /// second cluster. It does not make up for a change that the caller knows and they lack.
+    pub(super) fn called_by_stranger(&mut self, epoch: u64, is_foreign: bool) {
+        let (own, members) = (self.routing.epoch(), &self.settings.topology.members);
+        let is_of_all = |loss: &Loss| members.iter().all(|it| loss.nodes.contains(&it.id));
+        let is_doubtful = self.epochs.loss().is_some_and(|it| it.epoch == own && is_of_all(it));
+        self.peer_reports.called(epoch.saturating_add(is_doubtful.into()), is_foreign, own);
+    }
+
     /// The loss because of which a key is refused.
     pub(crate) fn loss_of(&self, key: &[u8]) -> Option<&Loss> {
         self.epochs.loss().filter(|loss| affects_key(loss, &self.routing, &self.keyspaces, key))

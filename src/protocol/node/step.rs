@@ -110,9 +110,7 @@ impl Node {
             }
             Input::Removed(_) if self.settings.removed.contains(&self.settings.id) => {}
             Input::Removed(state) => self.told_topology(now, &state, out),
-            Input::Stranger { epoch, is_foreign } => {
-                self.peer_reports.called(epoch, is_foreign, self.routing.epoch())
-            }
+            Input::Stranger { epoch, is_foreign } => self.called_by_stranger(epoch, is_foreign),
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),
             Input::Disconnected { peer } => self.disconnected(now, peer, out),
