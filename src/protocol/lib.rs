@@ -62,8 +62,8 @@
 //!
 //! # Caveats
 //!
-//! * A node connects to the addresses in its settings. If a peer gets a new address, gossip spreads
-//!   it, but only `status` shows it.
+//! * A node connects to the addresses of its epoch, or to those that its file had at the start.
+//!   Gossip spreads a peer's new address, but only for the status.
 //! * The hybrid clock is not saved on disk. If a node restarts with a slow wall clock, its first
 //!   versions may have timestamps that are too low, until it receives a message from a peer.
 //! * Under `lww`, the order of two writes follows the clocks if W is at most half of the copies.
