@@ -11,7 +11,7 @@
 //!
 //! # Invariants
 //!
-//! * Only this crate, `server/`, `client/` and `cli/cluster/status.rs` use the generated types.
+//! * Only this crate, `server/`, `client/`, `admin/` and `cli/cluster/` use the generated types.
 //! * Decoding never panics. If a part is missing or unknown, the result is [`Malformed`].
 //! * Keys and values are slices of the received buffer, without a copy.
 //!
