@@ -1,6 +1,6 @@
-//! Durations as people write them: `200us`, `1.5ms`, `30s`, `2min`.
+//! Durations as people write them: `200us`, `1.5ms`, `30s`, `2min`, `1h`.
 
-const UNITS: [(&str, f64); 4] = [("us", 1.0), ("ms", 1e3), ("min", 6e7), ("s", 1e6)];
+const UNITS: [(&str, f64); 5] = [("us", 1.0), ("ms", 1e3), ("min", 6e7), ("s", 1e6), ("h", 3.6e9)];
 
 /// What the text of a duration may be.
 pub const DURATION: &str = "a duration such as 200us, 1.5ms, 30s or 2min, up to a year";
@@ -34,9 +34,13 @@ mod tests {
 
     #[test]
     fn durations_are_read_and_shown() {
-        for (text, us) in
-            [("200us", 200), ("1.5ms", 1_500), ("30s", 30_000_000), ("2min", 120_000_000)]
-        {
+        for (text, us) in [
+            ("200us", 200),
+            ("1.5ms", 1_500),
+            ("30s", 30_000_000),
+            ("2min", 120_000_000),
+            ("1h", 3_600_000_000),
+        ] {
             assert_eq!(parse_duration(text), Some(us), "{text}");
         }
         for text in ["", "5", "ms", "-1s", "1.2.3s", "1e9min", "NaNs", "infs"] {

@@ -1,6 +1,6 @@
 //! `quorate sim --seeds N`: random scenarios under all invariants.
 
-use super::page::Page;
+use super::page::{Page, time_us};
 use super::sweep::{self, Counts, Failed, lap_s};
 use crate::cli::arguments::Machines;
 use crate::cli::output::{FAILED, print, say, sentence};
@@ -31,7 +31,7 @@ pub struct Args {
     /// Run a coverage-guided search for this long, e.g. `60s` or `10min`, and report unreached
     /// cases
     #[arg(long, value_name = "DURATION", conflicts_with_all = ["script", "seed", "seeds"],
-          value_parser = parse_duration)]
+          value_parser = |text: &str| time_us(text).map(Duration::from_micros))]
     pub explore: Option<Duration>,
     /// First seed
     #[arg(long, value_name = "NUMBER", default_value_t = 1, conflicts_with_all = ["seed", "fresh"])]
@@ -127,18 +127,6 @@ impl Args {
         }
         command
     }
-}
-
-fn parse_duration(text: &str) -> Result<Duration, String> {
-    let unit = text.find(|it: char| !it.is_ascii_digit() && it != '.').unwrap_or(text.len());
-    let seconds = match &text[unit..] {
-        "s" => 1.0,
-        "min" => 60.0,
-        "h" => 3600.0,
-        _ => return Err("expected a duration such as 60s, 10min or 1h".to_string()),
-    };
-    let number: f64 = text[..unit].parse().map_err(|_| format!("invalid duration `{text}`"))?;
-    Duration::try_from_secs_f64(number * seconds).map_err(|error| error.to_string())
 }
 
 /// Explores for some time, and tells what was reached.

@@ -33,7 +33,7 @@ pub struct Args {
     page_no_heartbeats: bool,
 }
 
-fn time_us(text: &str) -> Result<u64, String> {
+pub(super) fn time_us(text: &str) -> Result<u64, String> {
     parse_duration(text).ok_or_else(|| format!("allowed: {DURATION}"))
 }
 
