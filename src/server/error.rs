@@ -29,7 +29,7 @@ pub enum ServeError {
     #[error(transparent)]
     Settings(#[from] BadSettings),
     #[error(transparent)]
-    Identity(#[from] FolderError),
+    Folder(#[from] FolderError),
     #[error(transparent)]
     Security(#[from] SecurityError),
     #[error("cannot join the cluster: {0}")]
@@ -44,7 +44,7 @@ pub enum ServeError {
 
 impl From<EngineError> for ServeError {
     fn from(error: EngineError) -> ServeError {
-        ServeError::Identity(error.into())
+        ServeError::Folder(error.into())
     }
 }
 

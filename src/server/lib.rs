@@ -94,23 +94,3 @@ pub use node::strategies::keep_breaches_in;
 pub use start::join::cluster_id;
 pub use start::{StartOptions, check, run};
 pub use system::faults::UnderTest;
-
-pub use quorate_folder::{
-    ENGINE, FolderError as IdentityError, checkpoint_of, copy_identity, has_cluster,
-    holds_first_format, is_first_format, latest_purge, mark_incomplete, mark_restored, migrate,
-};
-pub use quorate_protocol::Age;
-pub use quorate_protocol::storage::{
-    BOOTSTRAPPED, CHECKPOINT, PASSED, PURGED, STREAMED, client_key,
-};
-
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::{keep_breaches_in, witness};
-    pub use quorate_folder::advice::WITHOUT_SALVAGE;
-    pub use quorate_folder::checkpoint::lost_writes;
-    pub use quorate_folder::{
-        Known, doubt_purge_mark, known_of, needs_backup, purged_up_to, repair_identity,
-        settle_purge_mark,
-    };
-}

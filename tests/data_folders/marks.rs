@@ -5,7 +5,7 @@ use bytes::Bytes;
 use quorate_config::NodeConfig;
 use quorate_engine::inspect::Inspection;
 use quorate_engine::{Engine, Write};
-use quorate_server::PURGED;
+use quorate_protocol::storage::PURGED;
 use std::ops::Bound::{Excluded, Included};
 use std::process::Command;
 use std::sync::Arc;
@@ -81,7 +81,7 @@ fn assert_only_a_block_is_lost(cluster: &mut Cluster, keys: &Keys) {
 fn a_salvage_that_ends_after_replacing_its_tables_repeats_no_drop() {
     let (mut cluster, keys) = with_damaged_marks();
     let data = cluster.data_path(1);
-    quorate_server::mark_incomplete(&data).unwrap();
+    quorate_folder::mark_incomplete(&data).unwrap();
     Inspection::open(&data.join("engine")).unwrap().salvage_tables().unwrap().commit().unwrap();
     assert_only_a_block_is_lost(&mut cluster, &keys);
 }

@@ -5,7 +5,7 @@ use super::placement::{Intent, intents};
 use crate::error::ClusterError;
 use quorate_client::{Description, Descriptions};
 use quorate_protocol::availability::{Availability, Layout, Side};
-use quorate_server::internal::witness;
+use quorate_server::witness;
 use quorate_strategies::registry::read_written;
 use std::sync::Arc;
 

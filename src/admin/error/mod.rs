@@ -15,7 +15,7 @@ use quorate_api::token::BadToken;
 use quorate_client::ClientError;
 use quorate_config::ConfigError;
 use quorate_engine::EngineError;
-use quorate_server::IdentityError;
+use quorate_folder::FolderError;
 use quorate_strategies::conflict::Malformed;
 use std::io;
 use tokio::task::JoinError;
@@ -60,7 +60,7 @@ pub enum Error {
     #[error(transparent)]
     Engine(#[from] EngineError),
     #[error(transparent)]
-    Identity(Box<IdentityError>),
+    DataFolder(Box<FolderError>),
     #[error(transparent)]
     NodeFile(Box<ConfigError>),
     #[error(transparent)]

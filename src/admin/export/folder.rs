@@ -12,7 +12,8 @@ use bytes::Bytes;
 use contents::Contents;
 use meaning::Meaning;
 use quorate_engine::bulk;
-use quorate_server::{BOOTSTRAPPED, ENGINE, holds_first_format, is_first_format};
+use quorate_folder::{ENGINE, holds_first_format, is_first_format};
+use quorate_protocol::storage::BOOTSTRAPPED;
 use quorate_strategies::conflict::Record;
 use std::path::{Path, PathBuf};
 
@@ -46,7 +47,7 @@ pub fn run(
     let data = engine.ends_with(ENGINE).then(|| above(&engine));
     let is_old = is_first_format(data.unwrap_or(&engine));
     // Reading it reports any damage.
-    if is_old.map_err(|it| Error::Identity(Box::new(it)))?
+    if is_old.map_err(|it| Error::DataFolder(Box::new(it)))?
         || holds_first_format(&engine).unwrap_or(false)
     {
         return Err(ExportError::FirstFormat(folder.to_path_buf()).into());

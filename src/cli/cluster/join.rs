@@ -5,6 +5,7 @@ use crate::cli::output::say;
 use crate::cli::store::serve;
 use anyhow::Context;
 use quorate_config::{Address, Found, Listen, MemberConfig, NodeConfig, Override, Sources};
+use quorate_folder::FolderError;
 use quorate_server::ServeError;
 use quorate_strategies::{Member, NodeId};
 use std::fs;
@@ -123,7 +124,15 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     serve::run_node(file.as_ref(), false, Default::default()).inspect_err(|error| {
         let advice = match error.downcast_ref() {
             Some(ServeError::Bind { .. }) => "; `--listen-grpc` and `--listen-http` set `listen`",
-            Some(ServeError::Join(_) | ServeError::Identity(_) | ServeError::Security(_)) => "",
+            // The folder has data, which may need this file.
+            Some(ServeError::Folder(
+                FolderError::Engine(_)
+                | FolderError::HasFiles { .. }
+                | FolderError::OtherEngine { .. }
+                | FolderError::OtherCluster { .. }
+                | FolderError::Migration { .. },
+            )) => return,
+            Some(ServeError::Join(_) | ServeError::Folder(_) | ServeError::Security(_)) => "",
             _ => return,
         };
         // It would only be in the way of the corrected command.

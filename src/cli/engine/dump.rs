@@ -7,7 +7,7 @@ use bytes::Bytes;
 use quorate_engine::EngineError;
 use quorate_engine::bulk::Sorter;
 use quorate_engine::inspect::{Content, Entry, Inspection};
-use quorate_server::{CHECKPOINT, client_key};
+use quorate_protocol::storage::{CHECKPOINT, client_key};
 use serde_json::{Value, json};
 use std::ops::{Bound, RangeBounds};
 use std::process::ExitCode;

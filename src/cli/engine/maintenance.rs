@@ -6,10 +6,8 @@ use crate::cli::output::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};
-use quorate_server::{
-    BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, holds_first_format, is_first_format,
-    mark_restored,
-};
+use quorate_folder::{ENGINE, copy_identity, holds_first_format, is_first_format, mark_restored};
+use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
 use std::path::{Path, PathBuf};

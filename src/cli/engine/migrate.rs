@@ -27,9 +27,9 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let config = Sources::from_file(&args.config).load()?;
     let data = config.data.display().to_string();
     anyhow::ensure!(config.data.is_dir(), "{data}: no such data folder");
-    let migrated = quorate_server::migrate(&config, args.force)?;
+    let migrated = quorate_folder::migrate(&config, args.force)?;
     // An unreadable identity must not pass for a current one.
-    quorate_server::checkpoint_of(&config.data)?;
+    quorate_folder::checkpoint_of(&config.data)?;
     let text = || format!("{data}: {}\n", if migrated { "migrated" } else { "nothing to migrate" });
     print_result(args.json, || json!({"data": data, "migrated": migrated}), text)?;
     Ok(ExitCode::SUCCESS)

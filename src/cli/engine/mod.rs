@@ -28,8 +28,8 @@ mod salvage;
 use quorate_admin::export::{above, engine_folder};
 use quorate_engine::EngineError;
 use quorate_engine::inspect::{Content, Inspection, Survey};
-use quorate_server::internal::{lost_writes, needs_backup};
-use quorate_server::{ENGINE, IdentityError, checkpoint_of, is_first_format};
+use quorate_folder::checkpoint::lost_writes;
+use quorate_folder::{ENGINE, FolderError, checkpoint_of, is_first_format, needs_backup};
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -110,7 +110,7 @@ fn surveyed(
     let Some(data) = node_of(engine)? else { return Ok(survey) };
     let is_sound = survey.damage.is_empty();
     match needs_backup(data) {
-        Err(lost @ (IdentityError::Damaged { .. } | IdentityError::Missing { .. })) => {
+        Err(lost @ (FolderError::Damaged { .. } | FolderError::Missing { .. })) => {
             survey.damage.push(EngineError::refused(data, lost.to_string()));
             return Ok(survey);
         }

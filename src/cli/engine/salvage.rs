@@ -18,13 +18,13 @@ use quorate_config::LsmConfig;
 use quorate_engine::UNFINISHED_SALVAGE;
 use quorate_engine::inspect::Survey;
 use quorate_engine::{Engine, EngineError, Lsm, Write};
-use quorate_server::internal::{
-    WITHOUT_SALVAGE, doubt_purge_mark, repair_identity, settle_purge_mark,
+use quorate_folder::advice::WITHOUT_SALVAGE;
+use quorate_folder::{
+    ENGINE, FolderError, checkpoint_of, doubt_purge_mark, latest_purge, mark_incomplete,
+    mark_restored, repair_identity, settle_purge_mark,
 };
-use quorate_server::{
-    Age, BOOTSTRAPPED, CHECKPOINT, ENGINE, IdentityError, PASSED, checkpoint_of, latest_purge,
-    mark_incomplete, mark_restored,
-};
+use quorate_protocol::Age;
+use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, PASSED};
 use report::Report;
 use std::fs::{self, File};
 use std::path::Path;
@@ -46,7 +46,7 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let (inspection, node) = (open(&dir)?, node_of(&dir)?);
     let mut report = Report::begin(&dir).with_context(|| dir.display().to_string())?;
     match node.map_or(Ok(false), repair_identity) {
-        Err(lost @ (IdentityError::Damaged { .. } | IdentityError::Missing { .. })) => {
+        Err(lost @ (FolderError::Damaged { .. } | FolderError::Missing { .. })) => {
             return Ok(refuse(&inspection.stats(), &format!("nothing was salvaged: {lost}")));
         }
         repaired => report.rewritten.extend(repaired?.then(|| "identity.json".to_string())),

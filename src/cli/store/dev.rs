@@ -94,7 +94,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     }
     let default = || super::redis_port::choose(Ipv4Addr::LOCALHOST, args.port, args.nodes);
     args.redis_port = args.redis_port.or_else(default);
-    args.is_new = args.data.as_ref().is_none_or(|it| !quorate_server::has_cluster(&it.join("n1")));
+    args.is_new = args.data.as_ref().is_none_or(|it| !quorate_folder::has_cluster(&it.join("n1")));
     let temporary;
     let folder = match &args.data {
         Some(folder) => folder.as_path(),

@@ -80,7 +80,7 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
         die_with_parent(parent)?;
     }
     if let Some(dir) = &args.breaches {
-        quorate_server::internal::keep_breaches_in(dir)?;
+        quorate_server::keep_breaches_in(dir)?;
     }
     if sources.file.is_none() && !sources.is_overridden("listen.redis") {
         let address = default_redis(&sources.load()?);
@@ -97,7 +97,7 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
 
 /// Whether this node is about to found a cluster alone, and has a Redis port.
 fn founds_with_redis(config: &NodeConfig) -> bool {
-    let is_new = !quorate_server::has_cluster(&config.data);
+    let is_new = !quorate_folder::has_cluster(&config.data);
     let is_alone = config.members.len() == 1 && config.join.is_empty();
     is_new && is_alone && config.cluster_id.is_none() && config.listen.redis.is_some()
 }

@@ -8,10 +8,9 @@ use crate::transfer::Schema;
 use quorate_api::cluster::{Agreement, SharedSettings};
 use quorate_api::keyspace::Purge;
 use quorate_config::Sources;
+use quorate_folder::{FolderError, Known, known_of, purged_up_to};
 use quorate_protocol::Settings;
 use quorate_protocol::topology::EpochState;
-use quorate_server::IdentityError;
-use quorate_server::internal::{Known, known_of, purged_up_to};
 use quorate_strategies::conflict::Record;
 use serde_json::{Value, json};
 use std::convert::Infallible;
@@ -40,10 +39,10 @@ impl Meaning {
             .map(|it| Settings::from_config(it, 0).shared().with_keyspaces(&it.cluster.keyspaces));
         let Known { settings, agreement } = match data.map_or(Ok(None), known_of) {
             Ok(Some(known)) => known,
-            Ok(None) | Err(IdentityError::Damaged { .. }) => {
+            Ok(None) | Err(FolderError::Damaged { .. }) => {
                 without_identity(contents, declared, observer)?
             }
-            Err(error) => return Err(Error::Identity(Box::new(error))),
+            Err(error) => return Err(Error::DataFolder(Box::new(error))),
         };
         let mut unfinished = agreement.map(|it| it.purges).unwrap_or_default();
         let latest = unfinished.last().map_or(0, |it| it.revision);

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use quorate_engine::UNFINISHED_SALVAGE;
 use quorate_engine::inspect::note_salvage;
 use quorate_engine::inspect::{LogFacts, SalvagedTable};
-use quorate_server::PURGED;
+use quorate_protocol::storage::PURGED;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
