@@ -6,9 +6,11 @@ use quorate_strategies::guard::{Breach, Scope, on_breach};
 use quorate_strategies::registry::AnyChoice;
 use quorate_watchdog::is_waiting;
 use serde::{Deserialize, Serialize};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
+use tempfile::NamedTempFile;
 
 const REFRESH: Duration = Duration::from_millis(100);
 
@@ -30,9 +32,12 @@ impl BreachFile {
 
 fn write_file() {
     let Some(path) = FILE.get().map(parking_lot::Mutex::lock) else { return };
-    let (text, partial) = (serde_json::json!(BreachFile::now()), path.with_extension("partial"));
-    let written = std::fs::write(&partial, text.to_string());
-    if let Err(error) = written.and_then(|()| std::fs::rename(&partial, &*path)) {
+    let write = || -> std::io::Result<()> {
+        let mut file = NamedTempFile::new_in(path.parent().unwrap_or(&path))?;
+        file.write_all(&serde_json::to_vec(&BreachFile::now())?)?;
+        Ok(file.persist(&*path).map(drop)?)
+    };
+    if let Err(error) = write() {
         tracing::error!("cannot write {}: {error}", path.display());
     }
 }

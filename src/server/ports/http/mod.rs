@@ -56,6 +56,7 @@ mod request;
 mod response;
 mod scan;
 mod sets;
+mod uri;
 mod value;
 mod writes;
 

@@ -3,6 +3,7 @@
 use super::conditions::{is_cached, weight};
 use super::error::Problem;
 use super::response::{self, Form};
+use super::uri::{pairs, percent_decode};
 use super::writes::write;
 use crate::budget::calls::Call;
 use crate::node::handle::NodeHandle;
@@ -291,28 +292,6 @@ pub fn key(uri: &Uri) -> Result<Bytes, Problem> {
     percent_decode(segment)
 }
 
-pub fn percent_decode(text: &str) -> Result<Bytes, Problem> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        if byte != b'%' {
-            bytes.push(byte);
-            continue;
-        }
-        let mut digit = || (rest.next()? as char).to_digit(16);
-        match (digit(), digit()) {
-            (Some(high), Some(low)) => bytes.push((high * 16 + low) as u8),
-            _ => {
-                return Err(Problem::bad_request(
-                    "the key is not percent-encoded: `%` must be followed by two hexadecimal \
-                     digits",
-                ));
-            }
-        }
-    }
-    Ok(Bytes::from(bytes))
-}
-
 /// The parameters of a query.
 #[derive(Debug, Default)]
 pub struct Query {
@@ -327,19 +306,11 @@ pub struct Query {
 }
 
 impl Query {
-    /// Refuses a parameter that is not among `allowed`, so that a typo is not ignored. If a
-    /// parameter is repeated, the last value counts.
+    /// If a parameter is repeated, the last value counts.
     pub fn parse(uri: &Uri, allowed: &[&str]) -> Result<Query, Problem> {
         let mut query = Query::default();
-        let pairs = uri.query().unwrap_or("").split('&').filter(|pair| !pair.is_empty());
-        let pairs = pairs.map(|pair| pair.split_once('=').unwrap_or((pair, "")));
-        for (name, value) in pairs {
-            if !allowed.contains(&name) {
-                return Err(Problem::bad_request(format!(
-                    "unknown query parameter `{name}`; known here: {}",
-                    allowed.join(", ")
-                )));
-            }
+        for pair in pairs(uri, allowed) {
+            let (name, value) = pair?;
             match name {
                 "r" => query.r = Some(value.to_string()),
                 "w" => query.w = Some(value.to_string()),
@@ -384,7 +355,9 @@ mod tests {
         assert_eq!(key("/api/v1/kv/a%2Fb%00%fF").unwrap(), &b"a/b\0\xff"[..]);
         assert_eq!(key("/v1/kv/counter/increment").unwrap(), "counter");
         assert_eq!(key("/v1/kv/%2Fkv%2F").unwrap(), "/kv/");
-        for bad in ["/v1/kv/", "/v1/kv/%", "/v1/kv/%4", "/v1/kv/%4x", "/v1/kv//increment"] {
+        for bad in
+            ["/v1/kv/", "/v1/kv/%", "/v1/kv/%4", "/v1/kv/%4x", "/v1/kv/%%41", "/v1/kv//increment"]
+        {
             assert!(key(bad).is_err(), "{bad}");
         }
     }

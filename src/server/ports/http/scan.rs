@@ -1,7 +1,8 @@
 //! `GET /v1/kv`, one page of a scan, and `PUT /v1/kv/{key}/record`, which restores a record.
 
 use super::error::Problem;
-use super::request::{key, level, percent_decode, read, serve};
+use super::request::{key, level, read, serve};
+use super::uri::Parameters;
 use super::writes::Unconditional;
 use crate::budget::calls::Call;
 use crate::node::handle::NodeHandle;
@@ -13,7 +14,6 @@ use bytes::Bytes;
 use quorate_api::scan::{Detail, LIMIT_MAX, Page, Scan};
 use quorate_api::{Level, Operation, Request, token};
 use quorate_strategies::conflict::Record;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub async fn page(
@@ -68,42 +68,4 @@ fn document(page: &Page) -> Bytes {
     let cursor = serde_json::json!(page.cursor.as_deref().map(token::encode));
     out.extend_from_slice(format!("],\"cursor\":{cursor}}}").as_bytes());
     out.into()
-}
-
-/// A query whose values are any bytes, encoded as in a form. An empty value counts as absent.
-struct Parameters<'a>(BTreeMap<&'a str, Bytes>);
-
-impl<'a> Parameters<'a> {
-    fn of(uri: &'a Uri, allowed: &[&str]) -> Result<Self, Problem> {
-        let mut found = BTreeMap::new();
-        for pair in uri.query().unwrap_or("").split('&').filter(|pair| !pair.is_empty()) {
-            let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-            if !allowed.contains(&name) {
-                let known = allowed.join(", ");
-                let why = format!("unknown query parameter `{name}`; known here: {known}");
-                return Err(Problem::bad_request(why));
-            }
-            found.insert(name, percent_decode(&value.replace('+', " "))?);
-        }
-        Ok(Parameters(found))
-    }
-
-    fn bytes(&self, name: &str) -> Bytes {
-        self.0.get(name).cloned().unwrap_or_default()
-    }
-
-    fn text(&self, name: &str) -> Option<String> {
-        Some(String::from_utf8_lossy(&self.bytes(name)).into_owned()).filter(|it| !it.is_empty())
-    }
-
-    fn parse<T>(
-        &self,
-        name: &str,
-        allowed: &str,
-        parse: impl Fn(&str) -> Option<T>,
-    ) -> Result<Option<T>, Problem> {
-        let Some(text) = self.text(name) else { return Ok(None) };
-        let invalid = || Problem::bad_request(format!("`{name}` is `{text}`; allowed: {allowed}"));
-        parse(&text).map(Some).ok_or_else(invalid)
-    }
 }
