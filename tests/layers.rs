@@ -133,6 +133,26 @@ const CRATES: &[Crate] = &[
         pure: &["analysis", "injection"],
     },
     Crate {
+        folder: "src/protocol",
+        order: &[
+            "cluster",
+            "io",
+            "time",
+            "records",
+            "membership",
+            "jobs",
+            "context",
+            "removal",
+            "replica",
+            "coordinator",
+            "streaming",
+            "health",
+            "epochs",
+            "node",
+        ],
+        pure: &[],
+    },
+    Crate {
         folder: "src/report",
         order: &[
             "collect", "words", "number", "text", "error", "record", "metric", "store", "tidy",

@@ -39,7 +39,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("src/protocol/coordinator/mod.rs", "REBUILDS", "Corrupt records rebuilt concurrently"),
     ("strategies/partitioning/splits.rs", "RANGES_MAX", "Key ranges"),
     (
-        "src/schema/internal.rs",
+        "src/schema/limit.rs",
         "FILE_BYTES",
         "Node, experiment, scenario, workload, users or certificate file",
     ),
