@@ -63,7 +63,7 @@ pub const PROBES: &str = "probes";
 pub const BLOCKS: &str = "blocks";
 
 /// [`Operation::Sum`](crate::Operation::Sum) in the frames of clients.
-pub const SUMS: &str = "sums";
+pub(crate) const SUMS: &str = "sums";
 
 /// The features of this release. A name is never removed.
 pub const FEATURES: &[&str] = &[

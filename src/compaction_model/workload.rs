@@ -90,7 +90,7 @@ impl Workload {
     }
 
     /// Inserts of new keys that fill a memtable; at least one.
-    pub fn inserts_per_flush(&self) -> u64 {
+    pub(crate) fn inserts_per_flush(&self) -> u64 {
         self.keys_per_memtable(self.value_bytes as f64)
     }
 
@@ -257,7 +257,7 @@ impl<'a> Writer<'a> {
 
 impl Class {
     /// The share of its keys that so many operations write.
-    pub fn written_by(&self, operations: u64) -> f64 {
+    pub(crate) fn written_by(&self, operations: u64) -> f64 {
         -(operations as f64 * (-self.chance).ln_1p()).exp_m1()
     }
 }

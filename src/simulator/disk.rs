@@ -48,7 +48,7 @@ impl Durability {
     }
 
     /// Whether a commit waits for the disk.
-    pub fn syncs_each_commit(self) -> bool {
+    pub(crate) fn syncs_each_commit(self) -> bool {
         matches!(
             self,
             Durability::Log(SyncPolicy::Always) | Durability::Buffered(SyncPolicy::Always)
@@ -56,11 +56,11 @@ impl Durability {
     }
 
     /// What survives of the saves for which the node asks for an fsync.
-    pub fn on_request(self) -> Self {
+    pub(crate) fn on_request(self) -> Self {
         if self == Durability::Memory { self } else { Durability::Log(SyncPolicy::Always) }
     }
 
-    pub fn syncs_at_intervals(self) -> bool {
+    pub(crate) fn syncs_at_intervals(self) -> bool {
         match self {
             Durability::Log(policy) | Durability::Buffered(policy) => {
                 policy == SyncPolicy::Interval
@@ -114,7 +114,7 @@ impl Disk {
 
     /// From now on, synchronisations do nothing, and the end of the process loses what is written.
     /// Afterwards the disk writes what it has kept back.
-    pub fn ignore_syncs(&self, ignores: bool) {
+    pub(crate) fn ignore_syncs(&self, ignores: bool) {
         let mut state = self.state.lock();
         match (ignores, state.kept) {
             (true, None) => state.kept = Some(state.log.len()),
@@ -123,12 +123,12 @@ impl Disk {
         }
     }
 
-    pub fn fail_scans(&self, fails: bool) {
+    pub(crate) fn fail_scans(&self, fails: bool) {
         self.state.lock().fails_scans = fails;
     }
 
     /// An access has failed: no more writes until the engine starts again.
-    pub fn break_down(&self, why: &str) {
+    pub(crate) fn break_down(&self, why: &str) {
         self.state.lock().read_only.get_or_insert_with(|| why.to_string());
     }
 
@@ -160,7 +160,7 @@ impl Disk {
     }
 
     /// The machine lost power: only a part of what was not synchronised remains.
-    pub fn lose_power(&self, random: &mut impl Rng) {
+    pub(crate) fn lose_power(&self, random: &mut impl Rng) {
         let mut state = self.state.lock();
         let synced = state.synced.min(state.log.len());
         let kept = random.random_range(synced..=state.log.len());
@@ -201,7 +201,7 @@ impl Disk {
     }
 
     /// Keeps what is synchronised. False: that is damaged.
-    pub fn take_snapshot(&mut self) -> bool {
+    pub(crate) fn take_snapshot(&mut self) -> bool {
         let State { log, synced, .. } = self.state.get_mut();
         let mut copy = State { log: log[..log.len().min(*synced)].to_vec(), ..State::default() };
         let is_whole = replay(&mut copy) == Ok(copy.log.len());

@@ -52,7 +52,7 @@ mod tests;
 pub mod text;
 mod world;
 
-pub use clock::WALL_START_US;
+use clock::WALL_START_US;
 pub use config::{Config, DiskSpeed};
 pub use log::Log;
 pub use page::{Checks, Narrowing, PAGE_START, PageError, Story};

@@ -153,7 +153,7 @@ impl Machine {
         self.agreement = state.agreement;
     }
 
-    pub fn take_snapshot(&mut self) {
+    pub(crate) fn take_snapshot(&mut self) {
         let state = EpochState::new(ClusterState::of(&self.settings), self.agreement.clone());
         let flags = [self.is_formatted, self.is_blank, self.has_founded, self.is_fenced];
         if self.disk.take_snapshot() {
@@ -164,7 +164,7 @@ impl Machine {
     }
 
     /// Fills an empty disk with all of the snapshot. False: there is no image.
-    pub fn restore_image(&mut self) -> bool {
+    pub(crate) fn restore_image(&mut self) -> bool {
         let Some(Image { state, boot, flags }) = self.image.as_deref().cloned() else {
             return false;
         };
@@ -180,13 +180,13 @@ impl Machine {
         self.disk_fault.slow.map_or(0, |slow| slow.sample(kind, random))
     }
 
-    pub fn read_fails(&self, random: &mut impl Rng) -> bool {
+    pub(crate) fn read_fails(&self, random: &mut impl Rng) -> bool {
         self.disk_fails(random)
             || self.flaky_percent > 0 && random.random_range(0..100) < self.flaky_percent
     }
 
     /// Whether the next access to the disk fails.
-    pub fn disk_fails(&self, random: &mut impl Rng) -> bool {
+    pub(crate) fn disk_fails(&self, random: &mut impl Rng) -> bool {
         let errors = self.disk_fault.errors;
         errors > 0.0 && random.random::<f64>() < errors
     }

@@ -21,7 +21,7 @@ pub(super) struct Packet {
 
 impl Packet {
     /// Whether it contains no requests.
-    pub fn only_answers(&self) -> bool {
+    pub(crate) fn only_answers(&self) -> bool {
         let answers = |message: &Message| {
             matches!(
                 message,
@@ -105,12 +105,12 @@ impl Network {
     }
 
     /// Gives all links the same settings. Cuts, holds and injected faults stay.
-    pub fn set_all(&mut self, link: Link) {
+    pub(crate) fn set_all(&mut self, link: Link) {
         self.settings = vec![link];
         self.links.iter_mut().for_each(|state| state.settings = 0);
     }
 
-    pub fn set_link(&mut self, from: NodeId, to: NodeId, link: Link) {
+    pub(crate) fn set_link(&mut self, from: NodeId, to: NodeId, link: Link) {
         let known = self.settings.iter().position(|settings| *settings == link);
         let settings = known.unwrap_or(self.settings.len());
         if known.is_none() {

@@ -4,7 +4,7 @@ pub use quorate_faults::duration::{DURATION, format_duration, parse_duration};
 use quorate_schema::nearest;
 
 /// Whole microseconds as milliseconds with three decimals: instants of virtual time.
-pub fn format_ms(us: i64) -> String {
+pub(crate) fn format_ms(us: i64) -> String {
     let (sign, us) = (if us < 0 { "-" } else { "" }, us.unsigned_abs());
     format!("{sign}{}.{:03}", us / 1_000, us % 1_000)
 }

@@ -68,7 +68,7 @@ impl Owners {
     }
 
     /// Adds all these nodes that are no owners. There must be at most `OWNERS_MAX` in all.
-    pub fn with_stand_ins(mut self, nodes: impl Iterator<Item = NodeId>) -> Self {
+    pub(crate) fn with_stand_ins(mut self, nodes: impl Iterator<Item = NodeId>) -> Self {
         for id in nodes {
             if self.position(id).is_none() && self.len() < OWNERS_MAX {
                 let position = self.len();
@@ -556,7 +556,7 @@ impl Routing {
     }
 
     /// Whether a majority of every range's owners satisfies `is_alive`.
-    pub fn has_quorum(&self, is_alive: impl Fn(NodeId) -> bool) -> bool {
+    pub(crate) fn has_quorum(&self, is_alive: impl Fn(NodeId) -> bool) -> bool {
         self.groups.iter().flat_map(|it| [&it.before, &it.after]).all(|group| {
             let alive = group.iter().filter(|owner| is_alive(**owner)).count();
             alive > group.len() / 2

@@ -32,7 +32,7 @@ impl Health {
     }
 
     /// Whether messages to the member are not expected to arrive.
-    pub fn is_out_of_reach(self) -> bool {
+    pub(crate) fn is_out_of_reach(self) -> bool {
         matches!(self, Health::Deaf) || self.is_down()
     }
 

@@ -127,7 +127,7 @@ impl Coverage {
     }
 
     /// The pairs of features that no scenario has had together.
-    pub fn never_met(&self) -> Vec<[&'static str; 2]> {
+    pub(crate) fn never_met(&self) -> Vec<[&'static str; 2]> {
         let pairs = FEATURES.iter().flat_map(|a| FEATURES.iter().map(move |b| (a, b)));
         let missing = pairs.filter(|(a, b)| a.0 < b.0 && !self.met.contains(&(a.0, b.0)));
         missing.map(|(a, b)| [a.1, b.1]).collect()

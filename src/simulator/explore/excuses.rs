@@ -90,7 +90,7 @@ pub(super) struct Counts {
 }
 
 impl Counts {
-    pub fn all_excused(&self) -> u64 {
+    pub(crate) fn all_excused(&self) -> u64 {
         self.excused.values().sum()
     }
 

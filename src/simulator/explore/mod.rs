@@ -50,6 +50,7 @@ pub(crate) mod guided;
 mod plan;
 mod run;
 pub(crate) mod search;
+#[cfg(test)]
 mod seeds;
 mod shrink;
 #[cfg(test)]
@@ -62,6 +63,7 @@ pub use generate::{ScenarioOptions, generate};
 pub use guided::{Guided, guided_by};
 pub use plan::Plan;
 pub use run::{FoundViolation, Run, Totals, play};
-pub use search::{Search, Stopped};
-pub use seeds::{Summary, cover_seeds, explore_seeds};
+pub use search::{Search, Stopped, Summary};
+#[cfg(test)]
+pub(crate) use seeds::{cover_seeds, explore_seeds};
 pub use shrink::{Shrunk, shrink};

@@ -63,7 +63,7 @@ pub fn play(statements: &[Statement]) -> Result<Run, ScenarioError> {
 ///
 /// # Errors
 /// As for [`play`].
-pub fn play_marked(
+pub(crate) fn play_marked(
     statements: &[Statement],
 ) -> Result<(Run, BTreeMap<&'static str, usize>), ScenarioError> {
     play_covered(statements).map(|(run, marks, _)| (run, marks))

@@ -8,7 +8,7 @@ use super::coverage::Coverage;
 use super::generate::{ScenarioOptions, generate_with};
 use super::plan::Plan;
 use super::run::play_covered;
-use super::seeds::Summary;
+use super::run::{FoundViolation, Totals};
 use crate::scenario::{FAMILIES, InvalidSetting, ScenarioError};
 use quorate_strategies::guard::{Breach, Scope, caught};
 use quorate_strategies::registry::AnyChoice;
@@ -31,6 +31,15 @@ pub enum Stopped {
     Scenario(#[from] ScenarioError),
     #[error("seed {seed}: {breach}")]
     Breach { seed: u64, breach: Breach },
+}
+
+/// The result of many seeds.
+#[derive(Clone, Debug, Default)]
+pub struct Summary {
+    pub seeds: u64,
+    pub totals: Totals,
+    /// The seeds whose scenarios have violated an invariant, in ascending order.
+    pub violations: Vec<(u64, FoundViolation)>,
 }
 
 impl From<ScenarioOptions> for Search {

@@ -1,31 +1,20 @@
-//! Runs the scenarios of many seeds in parallel. The results are reported in the order of the
-//! seeds.
+//! Runs the scenarios of many seeds for a test, and reports them in the order of the seeds.
 
 use super::coverage::Coverage;
 use super::generate::ScenarioOptions;
-use super::run::{FoundViolation, Totals};
-use super::search::{Search, Stopped};
+use super::search::{Search, Stopped, Summary};
 use crate::scenario::ScenarioError;
 use std::ops::Range;
 
 /// The number of seeds between two reports.
 const BATCH: u64 = 64;
 
-/// The result of many seeds.
-#[derive(Clone, Debug, Default)]
-pub struct Summary {
-    pub seeds: u64,
-    pub totals: Totals,
-    /// The seeds whose scenarios have violated an invariant, in ascending order.
-    pub violations: Vec<(u64, FoundViolation)>,
-}
-
 /// Runs the scenarios of all seeds. Stops after a violation, unless `keep_going` is set. Calls
 /// `report` after each batch.
 ///
 /// # Errors
 /// If the options are invalid.
-pub fn explore_seeds(
+pub(crate) fn explore_seeds(
     seeds: Range<u64>,
     options: &ScenarioOptions,
     keep_going: bool,
@@ -52,7 +41,7 @@ pub fn explore_seeds(
 ///
 /// # Panics
 /// If a strategy of another crate panics or breaks its contract.
-pub fn cover_seeds(
+pub(crate) fn cover_seeds(
     seeds: Range<u64>,
     options: &ScenarioOptions,
 ) -> Result<(Summary, Coverage), ScenarioError> {

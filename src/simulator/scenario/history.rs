@@ -103,7 +103,7 @@ fn peers_up_text(world: &World, up: &[(NodeId, NodeId)]) -> String {
     by_node.iter().map(one).collect::<Vec<_>>().join(", ")
 }
 
-pub fn event_text(node: NodeId, event: &Event) -> String {
+pub(crate) fn event_text(node: NodeId, event: &Event) -> String {
     match event {
         Event::PeerUp { peer } | Event::PeerHeard { peer } => format!("{node} hears {peer}"),
         Event::PeerSuspect { peer, score } => format!("{node} suspects {peer}, score {score:.2}"),

@@ -110,7 +110,7 @@ fn issued(world: &World, stamp: Stamp) -> String {
 }
 
 /// A time of a hybrid clock, since the start of the simulation.
-pub fn time_text(time: u64) -> String {
+pub(crate) fn time_text(time: u64) -> String {
     let us = (time >> LOGICAL_BITS) as i64 - WALL_START_US as i64;
     let count = time & ((1 << LOGICAL_BITS) - 1);
     let count = if count == 0 { String::new() } else { format!(" + {count}") };
@@ -122,7 +122,7 @@ fn wall_ms(world: &World) -> u64 {
 }
 
 /// Compares the records of all running owners of a key. Returns a description if they differ.
-pub fn disagreement(world: &World, key: &[u8]) -> Result<Option<String>, InvalidAction> {
+pub(crate) fn disagreement(world: &World, key: &[u8]) -> Result<Option<String>, InvalidAction> {
     let mut stored = Vec::new();
     for owner in world.owners(key).iter().filter(|owner| world.node(**owner).is_some()) {
         stored.push((owner, Stored::read(world, *owner, key)?));

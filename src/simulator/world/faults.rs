@@ -69,7 +69,8 @@ impl World {
     }
 
     /// Turns a new cluster, in which all features are active, into one of a release without any.
-    pub fn remove_features(&mut self) {
+    #[cfg(test)]
+    pub(crate) fn remove_features(&mut self) {
         self.founding = None;
         for machine in &mut self.machines {
             (machine.features, machine.agreement) = Default::default();
@@ -294,7 +295,11 @@ impl World {
     }
 
     /// Steps a node's wall clock: `offset_us` from the truth.
-    pub fn set_clock_offset(&mut self, id: NodeId, offset_us: i64) -> Result<(), InvalidAction> {
+    pub(crate) fn set_clock_offset(
+        &mut self,
+        id: NodeId,
+        offset_us: i64,
+    ) -> Result<(), InvalidAction> {
         self.note(Note::Machine(id, Incident::ClockOffsetUs(offset_us)));
         self.machine_mut(id)?.clock.set_offset(offset_us);
         Ok(())
@@ -302,7 +307,11 @@ impl World {
 
     /// Makes both clocks of a node gain `drift_ppm` parts per million from now on. Timers that were
     /// set keep their instants of true time if the clock gets faster.
-    pub fn set_clock_drift(&mut self, id: NodeId, drift_ppm: i32) -> Result<(), InvalidAction> {
+    pub(crate) fn set_clock_drift(
+        &mut self,
+        id: NodeId,
+        drift_ppm: i32,
+    ) -> Result<(), InvalidAction> {
         let now_us = self.now_us;
         self.note(Note::Machine(id, Incident::ClockDriftPpm(drift_ppm)));
         self.machine_mut(id)?.clock.set_drift(now_us, drift_ppm);
@@ -310,20 +319,20 @@ impl World {
     }
 
     /// Adds to every read and every commit of a disk.
-    pub fn set_disk_slow(&mut self, id: NodeId, slow_us: u64) -> Result<(), InvalidAction> {
+    pub(crate) fn set_disk_slow(&mut self, id: NodeId, slow_us: u64) -> Result<(), InvalidAction> {
         self.note(Note::Machine(id, Incident::DiskSlowerUs(slow_us)));
         self.machine_mut(id)?.disk_fault.slow = (slow_us > 0).then(|| Delay::constant_us(slow_us));
         Ok(())
     }
 
     /// Lets so many of a hundred reads fail. The data stays whole.
-    pub fn set_disk_flaky(&mut self, id: NodeId, percent: u8) -> Result<(), InvalidAction> {
+    pub(crate) fn set_disk_flaky(&mut self, id: NodeId, percent: u8) -> Result<(), InvalidAction> {
         self.note(Note::Machine(id, Incident::DiskFailsPercent(percent)));
         self.machine_mut(id)?.flaky_percent = percent;
         Ok(())
     }
 
-    pub fn set_disk_full(&mut self, id: NodeId, full: bool) -> Result<(), InvalidAction> {
+    pub(crate) fn set_disk_full(&mut self, id: NodeId, full: bool) -> Result<(), InvalidAction> {
         self.note(Note::Machine(id, Incident::DiskFull(full)));
         let machine = self.machine_mut(id)?;
         machine.disk.set_full(full);
@@ -333,7 +342,7 @@ impl World {
     }
 
     /// What the node is told of its free space, now and after each start.
-    pub fn set_space(&mut self, id: NodeId, space: Space) -> Result<(), InvalidAction> {
+    pub(crate) fn set_space(&mut self, id: NodeId, space: Space) -> Result<(), InvalidAction> {
         let machine = self.machine_mut(id)?;
         if std::mem::replace(&mut machine.space, space) != space && machine.process.is_some() {
             self.dispatch(id, ProcessEvent::Space);
@@ -342,14 +351,14 @@ impl World {
     }
 
     /// Copies a disk as a power cut would leave it, unless it is damaged.
-    pub fn take_snapshot(&mut self, id: NodeId) -> Result<(), InvalidAction> {
+    pub(crate) fn take_snapshot(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         self.note(Note::Machine(id, Incident::Snapshot));
         self.machine_mut(id)?.take_snapshot();
         Ok(())
     }
 
     /// Flips a bit on a disk. False: it is empty.
-    pub fn rot_disk(&mut self, id: NodeId) -> Result<bool, InvalidAction> {
+    pub(crate) fn rot_disk(&mut self, id: NodeId) -> Result<bool, InvalidAction> {
         let index = self.check(id)?;
         let corrupted = self.machines[index].disk.rot(&mut self.random);
         self.note(Note::Machine(id, Incident::DiskCorrupted(corrupted)));
@@ -378,7 +387,12 @@ impl World {
         self.network.set_all(link);
     }
 
-    pub fn set_link(&mut self, from: NodeId, to: NodeId, link: Link) -> Result<(), InvalidAction> {
+    pub(crate) fn set_link(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        link: Link,
+    ) -> Result<(), InvalidAction> {
         self.check_pair(from, to)?;
         self.note(Note::Network(Rewiring::Link(from, to, &link)));
         self.network.set_link(from, to, link);

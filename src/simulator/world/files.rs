@@ -46,7 +46,7 @@ pub(crate) enum Setting {
 }
 
 impl Files {
-    pub fn levels_differ(&self) -> bool {
+    pub(crate) fn levels_differ(&self) -> bool {
         self.applied.iter().any(|it| matches!(it.setting, Setting::R(_) | Setting::W(_)))
     }
 

@@ -406,7 +406,7 @@ impl World {
     }
 
     /// What the clocks of a machine show.
-    pub fn now_of(&self, id: NodeId) -> Option<Now> {
+    pub(crate) fn now_of(&self, id: NodeId) -> Option<Now> {
         Some(crate::clock::read(&self.machine(id).ok()?.clock, self.now_us))
     }
 

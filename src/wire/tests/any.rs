@@ -60,7 +60,7 @@ fn operation() -> impl Strategy<Value = Operation> {
     ]
 }
 
-pub fn some_request() -> impl Strategy<Value = quorate_api::Request> {
+pub(crate) fn some_request() -> impl Strategy<Value = quorate_api::Request> {
     let timeout = proptest::option::of(1..u32::MAX);
     let context = proptest::option::of(bytes());
     let options = (timeout, any::<Option<bool>>());
@@ -107,7 +107,7 @@ fn some_failure() -> impl Strategy<Value = quorate_api::Failure> {
     ]
 }
 
-pub fn some_reply() -> impl Strategy<Value = quorate_api::Reply> {
+pub(crate) fn some_reply() -> impl Strategy<Value = quorate_api::Reply> {
     prop_oneof![
         (vec(shown(), 0..3), bytes()).prop_map(|(values, context)| quorate_api::Reply::Read(
             conflict::Answer { values, context }
