@@ -223,8 +223,8 @@ fn a_founder_on_a_copy_from_before_a_join_stops_serving_when_that_member_calls()
     common::until("n1 is outdated", || folder.join("outdated").exists());
     cluster.kill(2);
     cluster.kill(1);
+    fs::write(cluster.log_path(1), "").unwrap();
     cluster.spawn(1);
-    cluster.wait_for(1, "/health/live", 200);
-    let refused = cluster.request(1, "GET", "/v1/kv/key0", &[], b"");
-    assert!(refused.text().contains("a later epoch have called"), "{}", refused.text());
+    common::until("n1 remembers", || cluster.log(1).contains("not ready: nodes of a later epoch"));
+    cluster.wait_for(1, "/v1/kv/key0", 503);
 }
