@@ -67,7 +67,7 @@ pub fn advance(engine: &dyn Engine, identity: &Identity) {
     let write = Write::Put { key: CHECKPOINT, value: next.to_be_bytes().to_vec().into() };
     let save = || -> Result<(), FolderError> {
         engine.commit_with(vec![write], Some(SyncPolicy::Always))?;
-        Ok(identity.keep_checkpoint(next)?)
+        identity.keep_checkpoint(next)
     };
     save().unwrap_or_else(|error| log::warn!("cannot save a checkpoint: {error}"));
 }

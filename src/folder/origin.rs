@@ -80,7 +80,7 @@ pub fn claim(
                 let why = format!(
                     "`{ENGINE}` holds the data of cluster {found}, not of {own}; {FOREIGN}"
                 );
-                return Err(FolderError::refused(&config.data, why).into());
+                return Err(FolderError::refused(&config.data, why));
             }
             Some(_) => {}
             None => check(&before.addresses, kept, config)?,

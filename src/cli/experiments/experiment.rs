@@ -166,8 +166,7 @@ fn perform_with(
         outcome => outcome?,
     };
     if selection != Selection::default() {
-        let mut shown = Presentation::default();
-        shown.selection = selection;
+        let shown = Presentation { selection, ..Presentation::default() };
         summary = render_with(&summary.dir, &shown)?;
     }
     let asked = plan.spec.answer.is_some();

@@ -159,13 +159,13 @@ impl Args {
             let [grpc, http] = self.addresses(id);
             serde_json::json!({"id": id, "grpc": grpc, "http": http})
         });
-        let mut sources = Sources::default();
-        sources.overrides = vec![
+        let overrides = vec![
             Override::new("id", id),
             Override::new("data", format!("n{id}")),
             Override::new("members", Vec::from_iter(members)),
             Override::new("cluster.replication.n", self.nodes.min(3)),
         ];
+        let mut sources = Sources { overrides, ..Sources::default() };
         let redis = self.redis_port.map(|first| format!("127.0.0.1:{}", first + id - 1));
         sources.overrides.extend(redis.map(|it| Override::new("listen.redis", it)));
         if self.linearizable {

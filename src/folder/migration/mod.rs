@@ -99,7 +99,7 @@ impl Migration<'_> {
         let before = header.and_then(Header::into_node);
         if let Some(found) = before.as_ref().map(|it| it.id).filter(|id| *id != self.config.id) {
             let (path, expected) = (data.display().to_string(), self.config.id);
-            return Err(FolderError::OtherNode { path, found, expected }.into());
+            return Err(FolderError::OtherNode { path, found, expected });
         }
         let backup = Header::read_file(&data.join(BACKUP))?.and_then(Header::into_node);
         let backup = backup.filter(|node| node.format > 1);

@@ -92,8 +92,8 @@ impl Variables {
 
 impl Flags {
     pub fn into_sources(self, variables: &Variables) -> anyhow::Result<Sources> {
-        let mut sources = Sources::default();
-        sources.file = self.config.or(variables.0.get("CONFIG").map(PathBuf::from));
+        let file = self.config.or(variables.0.get("CONFIG").map(PathBuf::from));
+        let mut sources = Sources { file, ..Sources::default() };
         let overrides = &mut sources.overrides;
         for name in variables.0.keys().filter(|name| name.contains("__")) {
             let path = name.to_lowercase().replace("__", ".");
