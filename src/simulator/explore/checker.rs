@@ -369,7 +369,9 @@ impl Checker {
         if is_split {
             return Ok(());
         }
-        self.check_reply(world, sent, if is_void { &unknown } else { reply })
+        let judged =
+            if is_void { Some(unknown) } else { self.without_old_token(world, sent, reply) };
+        self.check_reply(world, sent, judged.as_ref().unwrap_or(reply))
     }
 
     fn check_reply(

@@ -6,6 +6,7 @@ use crate::explore::coverage::Feature;
 use crate::scenario::SentRequest;
 use crate::world::World;
 use quorate_api::Operation;
+use quorate_api::Reply;
 use quorate_api::keyspace::Keyspace;
 
 /// The keyspace of a key in both lists, if it is the same one with other defaults.
@@ -53,9 +54,8 @@ impl Checker {
         }
     }
 
-    /// Whether a reply is about keys that have been purged since. That is in order if the request
-    /// was sent before, or its coordinator is no member.
-    pub(super) fn predates_purge(&mut self, world: &World, sent: &SentRequest) -> bool {
+    /// The time of the latest purge of a request's keys that its coordinator has not heard of.
+    fn missed_purge_us(&self, world: &World, sent: &SentRequest) -> Option<u64> {
         let (node, key) = (sent.request.node, &sent.request.key);
         let known = world.node(node).and_then(|it| it.agreement()).map_or(0, |it| it.revision);
         let missed = self.keyspaces.purges.iter().filter(|(purge, _)| {
@@ -65,7 +65,28 @@ impl Checker {
                     _ => purge.covers(key),
                 }
         });
-        let Some(purged_us) = missed.map(|it| it.1).max() else { return false };
+        missed.map(|it| it.1).max()
+    }
+
+    /// Until its owners hear of a drop, a read finds no value, and has the token of a tombstone of
+    /// the old keyspace. It is judged as one that has found nothing at all.
+    pub(super) fn without_old_token(
+        &self,
+        world: &World,
+        sent: &SentRequest,
+        reply: &Reply,
+    ) -> Option<Reply> {
+        let is_empty = matches!(reply, Reply::Read(answer) if answer.values.is_empty());
+        let is_get = matches!(sent.request.operation, Operation::Get | Operation::GetNewest);
+        let is_old = is_get && is_empty && self.missed_purge_us(world, sent).is_some();
+        is_old.then(|| Reply::Read(Default::default()))
+    }
+
+    /// Whether a reply is about keys that have been purged since. That is in order if the request
+    /// was sent before, or its coordinator is no member.
+    pub(super) fn predates_purge(&mut self, world: &World, sent: &SentRequest) -> bool {
+        let (node, key) = (sent.request.node, &sent.request.key);
+        let Some(purged_us) = self.missed_purge_us(world, sent) else { return false };
         let may_fork = self.may_fork(world) || self.is_left_behind(world, sent);
         if may_fork && !matches!(sent.request.operation, Operation::Scan(_)) {
             let why = self.why_apart(world);

@@ -521,6 +521,23 @@ fn only_images_of_all_earlier_members_may_miss_a_later_one() {
     }
 }
 
+/// The only owner hears of the drop after the others, and is asked at every moment until then.
+#[test]
+fn the_token_of_a_dropped_tombstone_bounds_no_read_in_the_next_keyspace() {
+    let text = |name: &str| {
+        let reads = "get n1 sn1 &; get n2 sn1 &; get n3 sn1 &; tick 2ms; ".repeat(150);
+        format!(
+            "cluster nodes=3 n=1 seed=3 delay=exponential(10ms) \
+             keyspace.1=\"s conflict=vector_clock\" \
+             keyspace.2=\"sn conflict=or_set\" order.1=\"n1 3s drop sn\"; tick 2s; \
+             set_add n1 sn1 e; delete n1 sn1; tick 850ms; {reads}tick 5s; \
+             get n1 sn1 as=old; put n1 sn1 new; tick 1ms; get n1 sn1 as={name}"
+        )
+    };
+    assert_eq!(broken(&text("honest")), None);
+    assert_eq!(broken(&text("stale")), Some(Invariant::Durability));
+}
+
 #[test]
 fn a_forced_removal_hides_nothing_before_or_after() {
     let event = "partition n1 | n2 n3; tick 5s; force_leave n1; tick 10s; put n1 k apart; crash n1";
