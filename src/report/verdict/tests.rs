@@ -33,7 +33,7 @@ fn info(answer: &str) -> RunInfo {
 }
 
 fn decide(info: &RunInfo, trials: &[Trial]) -> Decision {
-    super::decide::decide(&info.clone().into(), trials, Rules::of(&Default::default()))
+    super::decide::decide(info, trials, Rules::of(&Default::default()))
 }
 
 /// Sets the CPU per operation to this many times 100 µs, plus 1 % per repeat.

@@ -10,7 +10,7 @@
 //! ```
 //!
 //! Operations, values, arrivals, slots, outcomes and histograms come from the real load
-//! ([`crate::generator`]). Only its clock, its client and its cluster are simulated. So the results
+//! (`generator`). Only its clock, its client and its cluster are simulated. So the results
 //! of both backends can be compared.
 //!
 //! # Invariants

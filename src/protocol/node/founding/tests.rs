@@ -12,11 +12,11 @@ const FOUNDS: Result<Start, Wait> = Ok(Start { cluster: None });
 
 fn file(nodes: u64) -> Settings {
     let member = |id| json!({"id": id, "grpc": format!("n{id}:1"), "http": format!("n{id}:2")});
-    let mut sources = Sources::default();
-    sources.overrides = vec![
+    let overrides = vec![
         Override::new("members", Vec::from_iter((1..=nodes).map(member))),
         Override::new("cluster.replication.n", nodes),
     ];
+    let sources = Sources { overrides, ..Sources::default() };
     Settings::from_config(&sources.load().unwrap(), 0)
 }
 

@@ -215,7 +215,7 @@ async fn served(node: &Node) -> BTreeSet<String> {
     let handle = NodeHandle::new(
         &inbox,
         &driver.shared,
-        config.into(),
+        config,
         driver.clocks,
         &storage,
         security,
