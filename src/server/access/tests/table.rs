@@ -212,15 +212,8 @@ async fn served(node: &Node) -> BTreeSet<String> {
     let (driver, inbox, storage) =
         crate::tests::driver(Arc::new(quorate_engine::Memory::default()));
     let (config, (security, memory)) = (node.config.clone(), Default::default());
-    let handle = NodeHandle::new(
-        &inbox,
-        &driver.shared,
-        config,
-        driver.clocks,
-        &storage,
-        security,
-        memory,
-    );
+    let handle =
+        NodeHandle::new(&inbox, &driver.shared, config, driver.clocks, &storage, security, memory);
     // axum lists its paths only in its debug output, and their methods in a 405 response.
     let router = format!("{:?}", crate::ports::http::router(Arc::new(handle)));
     storage.stop();
