@@ -56,7 +56,7 @@ impl Comparison {
         self.difference.exp()
     }
 
-    /// The ratios that the data allow, at this chance to be wrong. Beyond [`WIDEST`], an end is 0
+    /// The ratios that the data allow, at this chance to be wrong. Beyond `WIDEST`, an end is 0
     /// or infinite, unless it is the one that shows a difference.
     pub fn interval(&self, alpha: f64) -> (f64, f64) {
         let reach = self.reach(alpha);

@@ -83,7 +83,7 @@ impl RunWriter {
         Ok(Self { dir: dir.to_path_buf(), info, reopened_utc: None, _lock })
     }
 
-    /// Creates the folder of a new run below `results`: [`run_directory`], or where another run
+    /// Creates the folder of a new run below `results`: `run_directory`, or where another run
     /// that began in the same second has that name, the same with `-2`, `-3` and so on.
     pub fn create_in(
         results: &Path,

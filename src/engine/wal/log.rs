@@ -167,7 +167,7 @@ impl Log {
     /// Appends several batches with one write. They are not durable yet.
     ///
     /// # Errors
-    /// If one batch is too long, nothing is written. Use [`check_batch`](super::check_batch) to
+    /// If one batch is too long, nothing is written. Use `check_batch` to
     /// find such a batch before. After an I/O error the log is read-only.
     pub fn append_many<'a, B>(
         &mut self,
@@ -382,7 +382,7 @@ impl Log {
     }
 
     /// Makes the log read-only after an error. Must also be called if a file from
-    /// [`unsynced`](Log::unsynced) could not be synchronised.
+    /// `unsynced` could not be synchronised.
     pub fn fail(&mut self, error: &EngineError) {
         self.failure.get_or_insert_with(|| error.to_string());
     }

@@ -25,7 +25,7 @@ const QUICK_US: u64 = 10_000;
 /// A proposal waits for no longer.
 const LONGEST_US: u64 = 5_000_000;
 
-/// A computation that a node leaves to its shell: see [`crate::Node::offload_placements`].
+/// A computation that a node leaves to its shell: see [`crate::Shell::computes_placements`].
 #[derive(Clone, Debug)]
 pub struct Placing {
     intent: Intent,

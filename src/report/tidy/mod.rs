@@ -2,9 +2,9 @@
 //!
 //! A row is a [`Trial`]. Settings are computed for all rows at once, and a metric on demand,
 //! by its row in the registry. A trial has further rows for each of its nodes, seconds or
-//! percentiles; [`Grain`] selects them.
+//! percentiles; `Grain` selects them.
 //!
-//! There are three views of the rows: [`Table`] for `tidy/*.csv` and figures, `cells` for the text
+//! There are three views of the rows: `Table` for `tidy/*.csv` and figures, `cells` for the text
 //! tables and comparisons, and `choices` for verdicts.
 
 pub(crate) mod backends;
