@@ -6,7 +6,7 @@ use crate::metric::recorded::{
     LOST_WRITES, PROMISES, READ_P99_MS, STALE_READS_SHARE, WRITE_P99_MS,
 };
 use crate::record::wanted::{Objective, TARGETS, Value as Required};
-use crate::record::{Conditions, Refused, Target, Trial, Value, Wanted, is_kind, of_all};
+use crate::record::{Conditions, Refused, Target, Trial, Value, Wanted, of_all};
 use crate::words::did_you_mean;
 
 /// The condition that no read is stale.
@@ -112,21 +112,6 @@ impl Goal {
     /// The x and y of a trade-off. None if the goal ranks by one metric.
     pub fn tradeoff(&self) -> Option<[Metric; 2]> {
         Some([self.against.clone()?, self.metric.clone()])
-    }
-
-    /// The ceilings for tails of latency, in milliseconds. And false if a latency is compared
-    /// whose kind has none.
-    pub fn tail_limits(&self, targets: &[Target]) -> (Vec<f64>, bool) {
-        let limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
-        let tail = |limit: Limit| match limit.metric.whole().percentile() {
-            Some((kind, 99.0..)) if !limit.allows(f64::MAX) => {
-                Some((kind.to_string(), limit.value))
-            }
-            _ => None,
-        };
-        let (kinds, limits_ms): (Vec<String>, _) = limits.filter_map(tail).unzip();
-        let compared = self.metric.whole().percentile();
-        (limits_ms, compared.is_none_or(|(kind, _)| kinds.iter().any(|it| is_kind(kind, it))))
     }
 
     /// The field below `answer` that has the objective.
