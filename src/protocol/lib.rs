@@ -1,11 +1,12 @@
 //! The protocol of a node, as a state machine without I/O: [`Node::start`], then [`Node::step`].
 //!
-//! This code opens no socket, reads no clock, starts no thread and uses no disk. It gets the time
+//! A step opens no socket, reads no clock, starts no thread and uses no disk. It gets the time
 //! with every input. If it needs a record from the disk, it returns an effect that asks for it, and
 //! gets the record with a later input. So the same code runs in a real process, in the simulator
 //! and in a benchmark. The code that calls `step` and carries out the effects is called the shell.
 //! It gives the node a [`Start`], and then one [`Input`] at a time. Each step appends to its
-//! [`Output`].
+//! [`Output`]. Between steps, a shell also completes commits and tells how busy it is, through
+//! `node/shell.rs`. Only `resume_journal` there reads the engine, once after the start.
 //!
 //! ```text
 //!              Input                        Node                          Effect
