@@ -1,7 +1,7 @@
 //! The `quorate` binary: the library's entry point with the built-in strategies.
 
-#[global_allocator]
-static ALLOCATOR: quorate::Allocator = quorate::Allocator;
+#[cfg(feature = "jemalloc")]
+use quorate_allocator as _;
 
 fn main() -> std::process::ExitCode {
     quorate::main(quorate::Registry::new())

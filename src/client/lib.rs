@@ -69,6 +69,7 @@ pub use quorate_security::{Connector, Credentials};
 pub use rebalance::RebalancePlan;
 
 use arc_swap::ArcSwap;
+use futures_util::future::BoxFuture;
 use parking_lot::Mutex;
 use pending::Entry;
 use quorate_api::{Failure, Reply, Request};
@@ -270,6 +271,24 @@ impl Client {
         options: Options,
         connector: Connector,
     ) -> Result<Client, ClientError> {
+        Client::connecting(seeds, options, connector).await
+    }
+
+    /// An `async fn` is compiled in each crate that awaits it, with the tasks that it spawns. A
+    /// boxed future is compiled once, and is optimised as this crate is.
+    fn connecting(
+        seeds: &[SocketAddr],
+        options: Options,
+        connector: Connector,
+    ) -> BoxFuture<'_, Result<Client, ClientError>> {
+        Box::pin(Client::open(seeds, options, connector))
+    }
+
+    async fn open(
+        seeds: &[SocketAddr],
+        options: Options,
+        connector: Connector,
+    ) -> Result<Client, ClientError> {
         let timeout = Duration::from_millis(options.connect_timeout_ms.into());
         let mut seed = tasks::first_status(&connector, seeds, timeout).await?;
         while options.awaits_sessions && seed.hello.node.as_ref().is_some_and(|it| it.is_listening)
@@ -401,21 +420,28 @@ impl Client {
     }
 
     /// Asks the fittest member that stays. One with an empty disk may know no present member.
-    async fn ask_fittest(&self, leave: &[u64], change: Ask) -> Result<(), ClientError> {
-        let routing = self.shared.routing.load_full();
-        let staying = routing.nodes.iter().filter(|node| !leave.contains(&node.id.0));
-        // They may only lack the room for a session.
-        let asks_all = !staying.clone().any(|node| node.is_up());
-        let asked = staying.filter(|node| asks_all || node.is_up());
-        let asked = asked.map(async |node| (self.status(node.id).await.ok(), node));
-        let all = futures_util::future::join_all(asked).await;
-        let answers = all.iter().filter_map(|(status, node)| Some((status.as_ref()?, node)));
-        let heard = |of: &StatusReply| of.members.iter().filter(|it| it.verdict == "up").count();
-        let latest = answers.rev().max_by_key(|(it, _)| (it.epoch, it.ready, heard(it)));
-        let node = latest.map(|(_, node)| node).ok_or_else(|| ClientError::NoMember {
-            tried: self.members().iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
-        })?;
-        tasks::change(&self.shared, node, change).await
+    fn ask_fittest<'a>(
+        &'a self,
+        leave: &'a [u64],
+        change: Ask,
+    ) -> BoxFuture<'a, Result<(), ClientError>> {
+        Box::pin(async move {
+            let routing = self.shared.routing.load_full();
+            let staying = routing.nodes.iter().filter(|node| !leave.contains(&node.id.0));
+            // They may only lack the room for a session.
+            let asks_all = !staying.clone().any(|node| node.is_up());
+            let asked = staying.filter(|node| asks_all || node.is_up());
+            let asked = asked.map(async |node| (self.status(node.id).await.ok(), node));
+            let all = futures_util::future::join_all(asked).await;
+            let answers = all.iter().filter_map(|(status, node)| Some((status.as_ref()?, node)));
+            let heard =
+                |of: &StatusReply| of.members.iter().filter(|it| it.verdict == "up").count();
+            let latest = answers.rev().max_by_key(|(it, _)| (it.epoch, it.ready, heard(it)));
+            let node = latest.map(|(_, node)| node).ok_or_else(|| ClientError::NoMember {
+                tried: self.members().iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
+            })?;
+            tasks::change(&self.shared, node, change).await
+        })
     }
 
     /// Asks every member to compare its records with those of the other owners now. What differs is
@@ -446,24 +472,28 @@ impl Client {
     }
 
     /// Also asks members that only the answers name: the seed may have been behind.
-    async fn order_all(&self, ask: &Ask) -> Descriptions {
-        let (shared, routing) = (&self.shared, self.shared.routing.load_full());
-        let order = async |id, address: &str| (id, tasks::order(shared, id, address, ask).await);
-        let asked = routing.nodes.iter().map(|node| order(node.id, node.address()));
-        let mut all = futures_util::future::join_all(asked).await;
-        loop {
-            let newest =
-                all.iter().filter_map(|it| it.1.as_ref().ok()).max_by_key(|it| it.position());
-            let members = newest.into_iter().flat_map(|it| &it.status.members);
-            let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id));
-            let new =
-                futures_util::future::join_all(new.map(|it| order(NodeId(it.id), &it.grpc))).await;
-            if new.is_empty() {
-                break;
+    fn order_all<'a>(&'a self, ask: &'a Ask) -> BoxFuture<'a, Descriptions> {
+        Box::pin(async move {
+            let (shared, routing) = (&self.shared, self.shared.routing.load_full());
+            let order =
+                async |id, address: &str| (id, tasks::order(shared, id, address, ask).await);
+            let asked = routing.nodes.iter().map(|node| order(node.id, node.address()));
+            let mut all = futures_util::future::join_all(asked).await;
+            loop {
+                let newest =
+                    all.iter().filter_map(|it| it.1.as_ref().ok()).max_by_key(|it| it.position());
+                let members = newest.into_iter().flat_map(|it| &it.status.members);
+                let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id));
+                let new =
+                    futures_util::future::join_all(new.map(|it| order(NodeId(it.id), &it.grpc)))
+                        .await;
+                if new.is_empty() {
+                    break;
+                }
+                all.extend(new);
             }
-            all.extend(new);
-        }
-        Descriptions { nodes: all }
+            Descriptions { nodes: all }
+        })
     }
 }
 

@@ -5,6 +5,7 @@ use super::connection::{self, Connection, SessionContext};
 use super::routing::{ClusterLayout, Node, Routing};
 use super::{ClientError, Description, Options, Shared, socket};
 use bytes::Bytes;
+use futures_util::future::BoxFuture;
 use quorate_api::Reply;
 use quorate_api::cluster::Hello;
 use quorate_security::Connector;
@@ -220,29 +221,31 @@ fn belongs(node: &StatusReply, at: SocketAddr, cluster: &StatusReply) -> bool {
 }
 
 /// Fails if another node has taken the address.
-pub(super) async fn describe(
-    shared: &Shared,
+pub(super) fn describe<'a>(
+    shared: &'a Shared,
     node: NodeId,
-    address: &str,
-) -> Result<Description, ClientError> {
-    let timeout = Duration::from_millis(shared.options.connect_timeout_ms.into());
-    let is_back = shared.routing.load().nodes.iter().any(|it| it.id == node && it.is_up());
-    let may_hang = shared.down.contains(&node) && !is_back;
-    let answer = tokio::select! {
-        answer = status_at(&shared.connector, address, timeout) => answer,
-        () = tokio::time::sleep(2 * timeout), if may_hang => Err("DNS lookup timeout".to_string()),
-    };
-    let address = address.to_string();
-    let what = match answer {
-        Err(cause) => return Err(ClientError::Unreachable { node, address, cause }),
-        Ok(Description { status: it, .. }) if it.fingerprint != shared.fingerprint => {
-            let which = if it.problem.is_empty() { "" } else { ", which " };
-            format!("a node of another cluster, or with other settings{which}{}", it.problem)
-        }
-        Ok(Description { status: it, .. }) if it.id != node.0 => NodeId(it.id).to_string(),
-        Ok(it) => return Ok(it),
-    };
-    Err(ClientError::Replaced { node, address, what })
+    address: &'a str,
+) -> BoxFuture<'a, Result<Description, ClientError>> {
+    Box::pin(async move {
+        let timeout = Duration::from_millis(shared.options.connect_timeout_ms.into());
+        let is_back = shared.routing.load().nodes.iter().any(|it| it.id == node && it.is_up());
+        let may_hang = shared.down.contains(&node) && !is_back;
+        let answer = tokio::select! {
+            answer = status_at(&shared.connector, address, timeout) => answer,
+            () = tokio::time::sleep(2 * timeout), if may_hang => Err("DNS lookup timeout".to_string()),
+        };
+        let address = address.to_string();
+        let what = match answer {
+            Err(cause) => return Err(ClientError::Unreachable { node, address, cause }),
+            Ok(Description { status: it, .. }) if it.fingerprint != shared.fingerprint => {
+                let which = if it.problem.is_empty() { "" } else { ", which " };
+                format!("a node of another cluster, or with other settings{which}{}", it.problem)
+            }
+            Ok(Description { status: it, .. }) if it.id != node.0 => NodeId(it.id).to_string(),
+            Ok(it) => return Ok(it),
+        };
+        Err(ClientError::Replaced { node, address, what })
+    })
 }
 
 pub(super) async fn change(shared: &Shared, node: &Node, change: Ask) -> Result<(), ClientError> {
@@ -300,40 +303,46 @@ pub(super) async fn ask(
 
 /// If the node refuses the connection, the error holds a [`ClientError::Refused`]. If its status
 /// needs a strategy that this program lacks, it holds a [`ClientError::BadStatus`].
-pub(super) async fn exchange(
-    connector: &Connector,
-    address: &str,
-    question: &Ask,
+pub(super) fn exchange<'a>(
+    connector: &'a Connector,
+    address: &'a str,
+    question: &'a Ask,
     timeout: Duration,
-) -> io::Result<(Told, Hello)> {
-    let mut stream = connector.connect(address, None, timeout).await?;
-    let answer = async {
-        let mut hello = connector.hello();
-        hello.forward_to = connector.is_indirect().then(|| address.to_string());
-        stream.send(&Question { ask: question.clone(), hello }.encode()).await?;
-        let frame = socket::receive(&mut stream, &mut Frames::default()).await?;
-        match frame.kind {
-            Kind::End => Err(
-                match (Frame { kind: Kind::End, body: frame.body.clone() })
-                    .open::<(String, NodeId)>()
-                {
-                    Ok(((why, node), _)) => io::Error::other(ClientError::Refused { node, why }),
-                    Err(_) => io::Error::other(frame.open::<String>()?.0),
+) -> BoxFuture<'a, io::Result<(Told, Hello)>> {
+    Box::pin(async move {
+        let mut stream = connector.connect(address, None, timeout).await?;
+        let answer = async {
+            let mut hello = connector.hello();
+            hello.forward_to = connector.is_indirect().then(|| address.to_string());
+            stream.send(&Question { ask: question.clone(), hello }.encode()).await?;
+            let frame = socket::receive(&mut stream, &mut Frames::default()).await?;
+            match frame.kind {
+                Kind::End => Err(
+                    match (Frame { kind: Kind::End, body: frame.body.clone() })
+                        .open::<(String, NodeId)>()
+                    {
+                        Ok(((why, node), _)) => {
+                            io::Error::other(ClientError::Refused { node, why })
+                        }
+                        Err(_) => io::Error::other(frame.open::<String>()?.0),
+                    },
+                ),
+                kind => match (Frame { kind, body: frame.body.clone() }).open::<(Told, Hello)>() {
+                    Ok(((told, hello), _)) => {
+                        Hello::check_release(Some(&hello)).map_err(io::Error::other)?;
+                        Ok((told, hello))
+                    }
+                    Err(malformed) => {
+                        Err(lacking_in(frame).map_or(malformed.into(), io::Error::other))
+                    }
                 },
-            ),
-            kind => match (Frame { kind, body: frame.body.clone() }).open::<(Told, Hello)>() {
-                Ok(((told, hello), _)) => {
-                    Hello::check_release(Some(&hello)).map_err(io::Error::other)?;
-                    Ok((told, hello))
-                }
-                Err(malformed) => Err(lacking_in(frame).map_or(malformed.into(), io::Error::other)),
-            },
+            }
+        };
+        match tokio::time::timeout(timeout, answer).await {
+            Ok(answer) => answer,
+            Err(_) => Err(io::Error::other(format!("no answer within {} ms", timeout.as_millis()))),
         }
-    };
-    match tokio::time::timeout(timeout, answer).await {
-        Ok(answer) => answer,
-        Err(_) => Err(io::Error::other(format!("no answer within {} ms", timeout.as_millis()))),
-    }
+    })
 }
 
 /// A hello cannot be read without the strategies that it names.

@@ -1,16 +1,8 @@
 //! Order-preserving operations on lists.
 
-use std::collections::HashMap;
+pub(crate) use quorate_drawing::distinct;
 
-pub(crate) fn distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
-    let mut seen = Vec::new();
-    for item in items {
-        if !seen.contains(&item) {
-            seen.push(item);
-        }
-    }
-    seen
-}
+use std::collections::HashMap;
 
 /// Groups items with equal keys, in the order of first appearance and in linear time.
 pub(crate) fn grouped<T, K: std::hash::Hash + Eq>(

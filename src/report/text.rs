@@ -1,5 +1,6 @@
 //! Text for terminals: wrapped paragraphs, and tables that fit the width.
 
+use quorate_drawing::is_unprintable;
 use serde::Serialize;
 use std::fmt;
 use std::path::Path;
@@ -9,12 +10,6 @@ use tabled::settings::object::{Columns, Rows};
 use tabled::settings::style::HorizontalLine;
 use tabled::settings::{Alignment, Padding, Style, Theme};
 use textwrap::{Options, WordSplitter};
-
-/// Whether a character steers a terminal or the direction of text, or is not allowed in XML.
-pub(crate) fn is_unprintable(letter: char) -> bool {
-    let is_direction = matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    letter.is_control() || is_direction || matches!(letter, '\u{fffe}' | '\u{ffff}')
-}
 
 /// The text with such characters spelled out as in JSON, except for line breaks and tabs. That
 /// changes neither the meaning of a JSON document nor a text that is visible already.

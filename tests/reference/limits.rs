@@ -62,9 +62,9 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("src/simulator/page/mod.rs", "NODES_MAX", "Page of a scenario: nodes"),
     ("src/simulator/page/mod.rs", "EVENTS_MAX", "Page of a scenario: events"),
     ("src/simulator/page/mod.rs", "TEXT_BYTES", "Page of a scenario: sentences and copies"),
-    ("src/laboratory/settings/spec.rs", "MOST_RECORDS", "Experiments: preloaded records"),
-    ("src/laboratory/generator/mod.rs", "OPEN_LIMIT", "Experiments: open-loop requests in flight"),
-    ("src/laboratory/generator/history.rs", "MOST", "Experiments: operations per history"),
+    ("src/experiment/settings/spec.rs", "MOST_RECORDS", "Experiments: preloaded records"),
+    ("src/drivers/lib.rs", "OPEN_LIMIT", "Experiments: open-loop requests in flight"),
+    ("src/measurement/generator/history.rs", "MOST", "Experiments: operations per history"),
 ];
 
 fn constant(file: &syn::File, name: &str) -> Option<Expr> {

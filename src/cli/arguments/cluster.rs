@@ -5,6 +5,8 @@ use quorate_client::{Client, ClientError, Locality, Options, Tracing};
 use std::fmt::Display;
 use std::net::{SocketAddr, ToSocketAddrs};
 
+type Work<'a> = std::pin::Pin<Box<dyn Future<Output = ()> + 'a>>;
+
 /// The first node of `quorate dev`.
 pub const LOCAL: &str = "127.0.0.1:7101";
 
@@ -81,10 +83,26 @@ impl ClusterArgs {
 
     pub fn with_tracing<T>(
         &self,
-        mut options: Options,
+        options: Options,
         tracing: Tracing,
         ask: impl AsyncFnOnce(&Client) -> T,
     ) -> anyhow::Result<T> {
+        let mut answer = None;
+        let slot = &mut answer;
+        let work = |client: Client| -> Work<'_> {
+            Box::pin(async move { *slot = Some(ask(&client).await) })
+        };
+        self.run(options, tracing, Box::new(work))?;
+        Ok(answer.expect("the work has ended"))
+    }
+
+    /// Not generic, so that it is compiled once for all commands.
+    fn run<'a>(
+        &self,
+        mut options: Options,
+        tracing: Tracing,
+        work: Box<dyn FnOnce(Client) -> Work<'a> + 'a>,
+    ) -> anyhow::Result<()> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         if let Some(timeout_ms) = self.timeout_ms {
             options.connect_timeout_ms = options.connect_timeout_ms.min(timeout_ms);
@@ -105,7 +123,8 @@ impl ClusterArgs {
                 Some(name) => client.located(Locality::new(name).with_failover(self.failover))?,
                 None => client,
             };
-            Ok(ask(&client).await)
+            work(client).await;
+            Ok(())
         });
         // The look-up of a name cannot be cancelled.
         runtime.shutdown_background();

@@ -2,11 +2,11 @@
 //!
 //! The sizes are lower bounds. Logs and compactions need more.
 
-use crate::common::error::SpecError;
-use crate::plan::{Plan, Planned};
-use crate::settings::spec::Backend;
-use crate::stores::cassandra::NAME;
 use quorate_config::EngineConfig;
+use quorate_experiment::common::error::SpecError;
+use quorate_experiment::plan::{Plan, Planned};
+use quorate_experiment::settings::spec::Backend;
+use quorate_experiment::stores::cassandra::NAME;
 use quorate_report::record::Mode;
 use std::path::Path;
 

@@ -1,11 +1,11 @@
 //! How long a run takes. The figures are of a release build on two cores at 3 GHz.
 
-use super::simulation;
-use crate::plan::reuse::needs_fresh;
-use crate::plan::{Plan, Planned};
-use crate::settings::centers::Links;
-use crate::settings::spec::{Backend, Phases};
-use crate::stores::cassandra;
+use quorate_experiment::plan::reuse::needs_fresh;
+use quorate_experiment::plan::{Plan, Planned};
+use quorate_experiment::settings::centers::Links;
+use quorate_experiment::settings::spec::{Backend, Phases};
+use quorate_experiment::stores::cassandra;
+use quorate_measurement::simulation;
 use quorate_report::record::{Mode, Search};
 use quorate_report::verdict::search;
 use std::time::Duration;
@@ -92,7 +92,7 @@ pub fn corrected(plan: &Plan, (ran, taken): (&[Planned], Duration), ahead: &[Pla
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::settings::parse::Source;
+    use quorate_experiment::settings::parse::Source;
 
     #[test]
     fn slow_loading_corrects_the_estimate_of_the_trials_that_load_again() {
@@ -102,7 +102,8 @@ mod tests {
                  cluster: {{fresh: {fresh}}}, \
                  phases: {{settle_s: 0, warm_up_s: 0, measure_s: 10}}}}"
             );
-            let plan = crate::plan::of_file(&Source { file: "x.yaml".to_string(), text });
+            let plan =
+                quorate_experiment::plan::of_file(&Source { file: "x.yaml".to_string(), text });
             let (ran, ahead) = plan.trials.split_at(1);
             let left = corrected(&plan, (ran, Duration::from_secs(110)), ahead).as_secs_f64();
             assert!((left - expected_s).abs() < 2.0, "{fresh}: {left}");

@@ -7,12 +7,12 @@
 //! know newer fields, and each build keeps its own defaults.
 
 use super::{Backend, Context, Job, Work};
-use crate::common::error::Error;
-use crate::common::interrupt::Interrupt;
 use crate::common::progress::Progress;
-use crate::plan::Planned;
-use crate::plan::other_build::OtherBuild;
-use crate::settings::spec::{Experiment, Phases};
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::interrupt::Interrupt;
+use quorate_experiment::plan::Planned;
+use quorate_experiment::plan::other_build::OtherBuild;
+use quorate_experiment::settings::spec::{Experiment, Phases};
 use quorate_report::record::{Provenance, Run, Trial};
 use quorate_report::{RunWriter, read};
 use quorate_workloads::Workload;
@@ -168,7 +168,7 @@ fn start(
     keep_data: bool,
 ) -> Result<Child, Error> {
     let out = File::create(log).map_err(Error::io("create", log))?;
-    crate::common::program::bare_command()
+    quorate_experiment::common::program::bare_command()
         .args(["tied", &std::process::id().to_string(), "--"])
         .arg(&build.program)
         .arg("experiment")
@@ -233,14 +233,14 @@ fn without(value: Value, default: &Value) -> Value {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use crate::settings::parse::Source;
+    use quorate_experiment::settings::parse::Source;
 
     #[test]
     fn another_build_gets_the_ring_that_was_drawn() {
         let text = "{name: x, question: y, load: {rate: 9}, repeats: 2, draw_rings: true, \
                     binary: /bin/sh}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-        let plan = crate::plan::of_file(&source);
+        let plan = quorate_experiment::plan::of_file(&source);
         let build = OtherBuild::for_cell(&plan.spec).unwrap();
         let told = |trial: usize| brief(&build.spec_of(&plan.trials[trial]))["cluster"].clone();
         assert_ne!(told(0), told(1));
@@ -252,7 +252,7 @@ mod tests {
                     cluster: {nodes: 5, engine: {lsm: {cache_mib: 7}}}, \
                     workload: {base: a, field_count: 1}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-        let spec = crate::settings::parse::read_experiment(&source, &[]).unwrap();
+        let spec = quorate_experiment::settings::parse::read_experiment(&source, &[]).unwrap();
         let told = brief(&spec);
         let expected = serde_json::json!({
             "name": "x",

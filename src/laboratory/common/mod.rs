@@ -1,13 +1,5 @@
-//! What every layer may use. It knows nothing of experiments.
+//! What the backends and the runner share: the display of progress, and words for a shell.
 
-pub mod build;
-pub mod error;
-pub mod interrupt;
-pub mod program;
 pub mod progress;
-pub mod python;
-pub mod scratch;
-pub mod seeds;
 pub mod shell;
 pub mod status;
-pub mod threads;

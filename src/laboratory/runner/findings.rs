@@ -2,8 +2,8 @@
 
 use super::laws;
 use crate::backend::Context;
-use crate::common::error::Error;
-use crate::plan::Planned;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::plan::Planned;
 use quorate_laws::Checked;
 use quorate_laws::Report;
 use quorate_report::record::StrategyFinding;

@@ -1,8 +1,8 @@
 //! Runs the laws of a strategy in another process, which also compares itself with a third one. A
 //! call that hangs, or overflows its stack, then costs the experiment nothing.
 
-use crate::common::error::Error;
-use crate::common::program;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::program;
 use quorate_laws::Report;
 use quorate_strategies::registry::AnyChoice;
 use serde::de::DeserializeOwned;

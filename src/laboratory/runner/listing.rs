@@ -4,8 +4,8 @@ use super::long;
 use crate::backend::estimate::expected;
 use crate::backend::{Context, estimate};
 use crate::common::progress::about;
-use crate::plan::names::numbered_title as title;
-use crate::plan::{Plan, names};
+use quorate_experiment::plan::names::numbered_title as title;
+use quorate_experiment::plan::{Plan, names};
 use quorate_report::record::Trial;
 
 /// The trials that would run beside those that are `there` already. Of a search only the first one

@@ -2,7 +2,7 @@
 
 use crate::backend::estimate::{expected, trials_per_search};
 use crate::common::progress::length;
-use crate::plan::{Plan, Planned};
+use quorate_experiment::plan::{Plan, Planned};
 use quorate_report::number::grouped;
 use std::time::Duration;
 
@@ -44,13 +44,13 @@ pub fn note(plan: &Plan) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::settings::parse::Source;
+    use quorate_experiment::settings::parse::Source;
 
     #[test]
     fn a_plan_of_over_an_hour_names_its_cause() {
         let of = |more: &str| {
             let text = format!("{{name: x, question: y, load: {{rate: 9}}, {more}}}");
-            note(&crate::plan::of_file(&Source { file: "x.yaml".to_string(), text }))
+            note(&quorate_experiment::plan::of_file(&Source { file: "x.yaml".to_string(), text }))
         };
         assert_eq!(of("phases: {measure_s: 3000}"), None);
         for (more, cause) in [

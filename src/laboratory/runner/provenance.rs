@@ -2,12 +2,12 @@
 
 use crate::backend::hosts::Fleet;
 use crate::backend::machine::hardware::hardware;
-use crate::common::build::{Build, unknown};
 use crate::common::shell::quoted;
-use crate::common::{program, python};
-use crate::plan::{Planned, names, traces};
-use crate::settings::secrets::redacted;
-use crate::settings::spec::Backend;
+use quorate_experiment::common::build::{Build, unknown};
+use quorate_experiment::common::{program, python};
+use quorate_experiment::plan::{Planned, names, traces};
+use quorate_experiment::settings::secrets::redacted;
+use quorate_experiment::settings::spec::Backend;
 use quorate_report::record::{PROGRAM_HASH, Provenance, RunInfo, STRATEGY_CRATE};
 use quorate_report::store::hosts::Hardware;
 use quorate_strategies::NodeId;
@@ -139,7 +139,7 @@ fn utc(time: SystemTime) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::stores::promises::durability;
+    use quorate_experiment::stores::quorate::durability;
     use std::time::Duration;
 
     #[test]

@@ -2,17 +2,17 @@
 
 use super::provenance;
 use crate::backend::hosts::Fleet;
-use crate::backend::simulation::ONE_WAY_US;
-use crate::common::build::Build;
-use crate::plan::effective::{effective, leaves, settings};
-use crate::plan::validate::has_kind;
-use crate::plan::{Plan, Planned};
-use crate::settings::axes;
-use crate::settings::faults::{Fault, Partition, Shape};
-use crate::settings::python::Paths;
-use crate::settings::spec::{Backend, ClusterSpec, Experiment, Load};
-use crate::stores::promises::promises;
+use crate::runner::promises::promises;
+use quorate_experiment::common::build::Build;
+use quorate_experiment::plan::effective::{effective, leaves, settings};
+use quorate_experiment::plan::validate::has_kind;
+use quorate_experiment::plan::{Plan, Planned};
+use quorate_experiment::settings::axes;
+use quorate_experiment::settings::faults::{Fault, Partition, Shape};
+use quorate_experiment::settings::python::Paths;
+use quorate_experiment::settings::spec::{Backend, ClusterSpec, Experiment, Load};
 use quorate_faults::Delay;
+use quorate_measurement::simulation::ONE_WAY_US;
 use quorate_report::number;
 use quorate_report::record::{FORMAT, Mode, RunInfo, Target};
 use quorate_workloads::Workload;
@@ -43,7 +43,7 @@ pub(super) fn targets(plan: &Plan) -> Vec<Target> {
 pub(super) fn describe(plan: &Plan) -> String {
     // The seed of a drawn ring is no setting.
     let mut trials = plan.trials.clone();
-    trials.iter_mut().for_each(crate::plan::rings::keep_default);
+    trials.iter_mut().for_each(quorate_experiment::plan::rings::keep_default);
     let some_sync = trials.iter().any(Planned::syncs_always);
     let of = |workload: Option<&String>| {
         let own = trials.iter().filter(|it| workload.is_none_or(|name| it.cell.workload == *name));
@@ -234,7 +234,7 @@ pub fn run_info(plan: &Plan, build: &Build, fleet: &Fleet, scratch: &Path) -> Ru
         provenance: provenance::collect(
             build,
             spec.seed,
-            plan.trials.iter().map(crate::stores::promises::durability_of),
+            plan.trials.iter().map(crate::runner::promises::durability_of),
             scratch,
         ),
         builds: BTreeMap::new(),
@@ -257,14 +257,14 @@ pub fn run_info(plan: &Plan, build: &Build, fleet: &Fleet, scratch: &Path) -> Ru
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use crate::settings::parse::Source;
+    use quorate_experiment::settings::parse::Source;
 
     #[test]
     fn the_defaults_of_a_strategy_on_an_axis_are_told() {
         let text =
             "{name: x, question: y, load: {rate: 9}, matrix: {strategies.conflict: [lww, crdt]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-        let plan = crate::plan::of_file(&source);
+        let plan = quorate_experiment::plan::of_file(&source);
         assert!(describe(&plan).contains("crdt of type lww_register"));
         assert_eq!(spelled_out(&plan).matches(r#"{"crdt":{"type":"lww_register""#).count(), 1);
     }
@@ -277,7 +277,7 @@ mod tests {
                  {{strategies.partitioning: [hash_slots, {{vnodes: {{seed: {seed}}}}}]}}}}"
             );
             let source = Source { file: "x.yaml".to_string(), text };
-            let plan = crate::plan::of_file(&source);
+            let plan = quorate_experiment::plan::of_file(&source);
             assert_eq!(plan.draws_rings, Some(are_drawn));
             let rings = plan.trials.iter().map(|it| &it.cluster.strategies.partitioning);
             let rings: BTreeSet<_> = rings.map(|it| json!(it).to_string()).collect();
@@ -293,7 +293,7 @@ mod tests {
                  faults: [random: {{seed: {seed}, mean_gap_s: 2}}]}}"
             );
             let source = Source { file: "x.yaml".to_string(), text };
-            crate::plan::of_file(&source);
+            quorate_experiment::plan::of_file(&source);
         }
     }
 
@@ -302,7 +302,7 @@ mod tests {
         let text = "{name: x, question: y, repeats: 2, draw_rings: true, \
                     matrix: {rate: [8, 9], quorum: [[1, 3], [2, 2]]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-        let plan = crate::plan::of_file(&source);
+        let plan = quorate_experiment::plan::of_file(&source);
         let rings = plan.trials.iter().map(|it| json!(it.cluster.strategies).to_string());
         assert_eq!(rings.collect::<BTreeSet<_>>().len(), 4);
     }
@@ -312,7 +312,7 @@ mod tests {
         let of = |more: &str| {
             let text = format!("{{name: x, question: y, load: {{rate: 9}}, {more}}}");
             let source = Source { file: "x.yaml".to_string(), text };
-            crate::plan::of_file(&source).draws_rings
+            quorate_experiment::plan::of_file(&source).draws_rings
         };
         let fault = "faults: [{disk: {node: 1, full: true, at_s: 0}}]";
         assert_eq!(of("cluster: {nodes: 5}"), None);
@@ -328,7 +328,7 @@ mod tests {
         let text = "{name: x, question: y, load: {rate: 9}, matrix: {engine: [\
             {lsm: {sync: never, cache_mib: 8, bloom_bits: 0}}, {btree: {cache_mib: 8}}]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-        let plan = crate::plan::of_file(&source);
+        let plan = quorate_experiment::plan::of_file(&source);
         assert_eq!(tuned(&plan), [("lsm sync never".into(), "bloom_bits 0".into())].into());
     }
 
@@ -337,7 +337,7 @@ mod tests {
         let text = "{name: x, question: y, load: {rate: 9}, backend: simulation, \
                     matrix: {engine.lsm.sync: [always, never]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
-        let plan = crate::plan::of_file(&source);
+        let plan = quorate_experiment::plan::of_file(&source);
         let told = describe(&plan);
         assert!(told.contains("disk.commit") && told.contains("clients 50 µs"), "{told}");
     }

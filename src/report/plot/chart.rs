@@ -1,11 +1,11 @@
 //! The numbers of a figure, before they have a place on the page.
 
-use super::drawing::Colour;
 use super::panel::{Moment, Span};
 use super::{Kind, Whiskers};
 use crate::collect::grouped;
 use crate::metric::Estimate;
 use crate::tidy::{Header, digits, encode};
+use quorate_drawing::Colour;
 use std::collections::BTreeMap;
 
 /// A value in the unit of its axis.

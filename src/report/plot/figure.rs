@@ -1,10 +1,11 @@
 //! The page: a title, panels in a grid and a legend, with a caption that stays text.
 
-use super::drawing::{Drawing, Text};
 use super::hatch::Fill;
 use super::panel::{Frame, Panel};
 use super::style::{self, LineStyle};
 use super::{PlotError, wrap};
+use quorate_drawing::PIXELS_PER_CM;
+use quorate_drawing::{Drawing, Text};
 
 /// The label of a legend's entry, and a sample of what it names.
 pub(super) type Entry = (String, Sample);
@@ -43,8 +44,6 @@ pub(super) struct Figure {
     pub notes: Vec<String>,
 }
 
-/// Text of 11 to 13 logical pixels prints at 6 to 7 points.
-pub(super) const PIXELS_PER_CM: f64 = 440.0 / 8.5;
 /// In a narrower frame, nothing can be read.
 const LEAST_FRAME: f64 = 30.0;
 /// It bounds the memory that a bitmap takes.

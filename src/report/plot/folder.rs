@@ -3,7 +3,7 @@
 use super::chart::Chart;
 use super::defaults::{self, Wanted};
 use super::figure::Figure;
-use super::{Description, NAME_LENGTH, PlotError, Whiskers, caption, layout, marks, output, pdf};
+use super::{Description, NAME_LENGTH, PlotError, Whiskers, caption, layout, marks, output};
 use crate::error::ReportError;
 use crate::record::Selection;
 use crate::store::files;
@@ -63,7 +63,9 @@ pub(crate) fn draw_run(
         Ok(Plot { on_page: wanted.on_page, ..write(&folder, name, &chart, &figure, &source)? })
     });
     let plots = plots.collect::<Result<Vec<_>, ReportError>>()?;
-    warnings.extend(output::glyph_warning(plots.iter().flat_map(|it| it.missing_glyphs.clone())));
+    warnings.extend(quorate_drawing::glyph_warning(
+        plots.iter().flat_map(|it| it.missing_glyphs.clone()),
+    ));
     Ok((plots, warnings))
 }
 
@@ -139,11 +141,11 @@ pub(super) fn write(
     let at = |extension: &str| folder.join(format!("{name}.{extension}"));
     let svg = output::svg(&drawing, &at("svg"))?;
     output::png(&drawing, &at("png"))?;
-    pdf::write(&drawing, &at("pdf"))?;
+    output::pdf(&drawing, &at("pdf"))?;
     let text = visible(&format!("{title}. {caption}\n\n{source}\n"));
     files::write_whole(&at("txt"), text.as_bytes())?;
-    let missing_glyphs = output::missing_glyphs(&drawing);
-    let is_wide = drawing.width > WIDE_CM * super::figure::PIXELS_PER_CM;
+    let missing_glyphs = quorate_drawing::missing_glyphs(&drawing);
+    let is_wide = drawing.width > WIDE_CM * quorate_drawing::PIXELS_PER_CM;
     Ok(Plot {
         name,
         title,

@@ -1,8 +1,8 @@
 //! Places the texts that stand beside points.
 
-use super::drawing::{Anchor, Colour, Drawing, Point, Text};
 use super::panel::{DataPoint, Frame, LABEL_SIZE, Panel, labelled};
 use super::style;
+use quorate_drawing::{Anchor, Colour, Drawing, Point, Text};
 
 /// Where a label may stand, in the order of preference: to which side, and how many pixels lower.
 const SIDES: [Point; 8] = [

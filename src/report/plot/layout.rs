@@ -5,14 +5,15 @@
 
 use super::axis::{self, Axis, TICK_LINE, TICK_SIZE};
 use super::chart::{Chart, Mark, Reading, Spacing};
-use super::figure::{Figure, PIXELS_PER_CM};
+use super::figure::Figure;
 use super::panel::{Limit, Panel};
 use super::series::Painter;
-use super::{Description, Kind, PlotError, Scale, output};
+use super::{Description, Kind, PlotError, Scale};
 use crate::collect::{distinct, grouped};
 use crate::metric::Unit;
 use crate::number;
 use crate::words::sentence_case;
+use quorate_drawing::PIXELS_PER_CM;
 
 const COLUMN_CM: f64 = 8.5;
 const MOST_PANELS: usize = 24;
@@ -94,7 +95,8 @@ fn columns(chart: &Chart, width: f64, facets: usize, panels: usize) -> usize {
 /// Categories stand side by side if their names fit there.
 fn has_rows(chart: &Chart, categories: &[&str], room: f64) -> bool {
     let each = (room - 75.0) / categories.len() as f64 - 6.0;
-    let are_long = categories.iter().any(|it| output::text_width(it, TICK_SIZE, false) > each);
+    let are_long =
+        categories.iter().any(|it| quorate_drawing::text_width(it, TICK_SIZE, false) > each);
     chart.spacing == Spacing::Categories
         && (are_long || matches!(chart.kind, Kind::Points | Kind::Ledger))
 }

@@ -28,7 +28,6 @@ mod chart;
 mod defaults;
 mod description;
 mod differences;
-mod drawing;
 mod error;
 mod figure;
 mod filter;
@@ -42,7 +41,6 @@ mod output;
 mod over_time;
 mod palette;
 mod panel;
-mod pdf;
 mod query;
 mod series;
 mod style;
@@ -90,10 +88,12 @@ pub fn draw(
 ) -> Result<Drawn, PlotError> {
     description.validate()?;
     let extension = out.extension().unwrap_or_default().to_string_lossy().to_lowercase();
-    let write: fn(&drawing::Drawing, &Path) -> Result<(), ReportError> = match extension.as_str() {
+    let write: fn(&quorate_drawing::Drawing, &Path) -> Result<(), ReportError> = match extension
+        .as_str()
+    {
         "svg" => |drawing, path| output::svg(drawing, path).map(drop),
         "png" => output::png,
-        "pdf" => pdf::write,
+        "pdf" => output::pdf,
         _ => {
             let message = format!("found {}; allowed: a .svg, .png or .pdf file", out.display());
             return Err(PlotError::invalid("out", message));
@@ -120,7 +120,7 @@ pub fn draw(
     std::fs::create_dir_all(folder).map_err(ReportError::io("create", folder))?;
     write(&drawing, out)?;
     files::write_whole(&numbers, &chart.csv())?;
-    let glyphs = output::glyph_warning(output::missing_glyphs(&drawing));
+    let glyphs = quorate_drawing::glyph_warning(quorate_drawing::missing_glyphs(&drawing));
     let warnings =
         chart.warnings.into_iter().chain(glyphs.filter(|_| extension != "svg")).collect();
     Ok(Drawn { caption: format!("{}. {}", chart.title, figure.notes.join(" ")), numbers, warnings })

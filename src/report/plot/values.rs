@@ -1,9 +1,9 @@
 //! The column of numbers beside a panel with rows.
 
 use super::axis::TICK_SIZE;
-use super::drawing::{Anchor, Drawing, Text};
 use super::panel::{Frame, tick_width};
 use super::style;
+use quorate_drawing::{Anchor, Drawing, Text};
 
 const PADDING: f64 = 4.0;
 

@@ -34,6 +34,7 @@ const BEFORE_CARET: usize = 70;
 ///
 /// # Errors
 /// What the reader refuses; [`Malformed::new`] says it in the words of whoever wrote the text.
+#[inline(never)] // So a crate uses the instances of those below it.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, Yaml> {
     serde_yaml::from_str_with_options(text, serde_yaml::options! { strict_booleans: true })
 }

@@ -3,6 +3,7 @@
 
 use crate::net::ask::{CONNECT_LIMIT, QUESTION_LIMIT, chain, channel};
 use crate::node::handle::NodeHandle;
+use futures_util::future::LocalBoxFuture;
 use quorate_folder::layout::parts;
 use quorate_protocol::founding::Wait;
 use quorate_security::Connector;
@@ -39,27 +40,34 @@ pub struct NotFounded {
 ///
 /// # Errors
 /// If it cannot be reached, or refuses.
-pub async fn init(connector: &Connector, address: &str) -> Result<bool, NotFounded> {
-    let ordered = async {
-        let mut request = Request::new(InitRequest {});
-        request.set_timeout(QUESTION_LIMIT);
-        if let Some(token) = connector.hello().token {
-            let header = format!("Bearer {}", token.expose()).parse();
-            let header = header.map_err(|_| Status::unauthenticated("the token is not ASCII"))?;
-            request.metadata_mut().insert("authorization", header);
+pub fn init<'a>(
+    connector: &'a Connector,
+    address: &'a str,
+) -> LocalBoxFuture<'a, Result<bool, NotFounded>> {
+    Box::pin(async move {
+        let ordered = async {
+            let mut request = Request::new(InitRequest {});
+            request.set_timeout(QUESTION_LIMIT);
+            if let Some(token) = connector.hello().token {
+                let header = format!("Bearer {}", token.expose()).parse();
+                let header =
+                    header.map_err(|_| Status::unauthenticated("the token is not ASCII"))?;
+                request.metadata_mut().insert("authorization", header);
+            }
+            let channel = channel(connector, address, CONNECT_LIMIT).await;
+            let channel = channel.map_err(|error| Status::unavailable(chain(&error)))?;
+            FoundingClient::new(channel).init(request).await
+        };
+        match ordered.await {
+            Ok(reply) => Ok(reply.into_inner().founded),
+            // Nodes of earlier releases never wait for the order.
+            Err(status) if status.code() == Code::Unimplemented => Ok(false),
+            Err(status) => {
+                let lasting =
+                    [Code::FailedPrecondition, Code::Unauthenticated, Code::PermissionDenied];
+                let why = format!("{address}: {}", status.message());
+                Err(NotFounded { why, is_passing: !lasting.contains(&status.code()) })
+            }
         }
-        let channel = channel(connector, address, CONNECT_LIMIT).await;
-        let channel = channel.map_err(|error| Status::unavailable(chain(&error)))?;
-        FoundingClient::new(channel).init(request).await
-    };
-    match ordered.await {
-        Ok(reply) => Ok(reply.into_inner().founded),
-        // Nodes of earlier releases never wait for the order.
-        Err(status) if status.code() == Code::Unimplemented => Ok(false),
-        Err(status) => {
-            let lasting = [Code::FailedPrecondition, Code::Unauthenticated, Code::PermissionDenied];
-            let why = format!("{address}: {}", status.message());
-            Err(NotFounded { why, is_passing: !lasting.contains(&status.code()) })
-        }
-    }
+    })
 }

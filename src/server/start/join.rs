@@ -7,6 +7,7 @@ use crate::admin::members::{Applicant, PAUSE, greeting};
 use crate::net::ask::{QUESTION_LIMIT, ask, receive};
 use crate::net::listener::Listener;
 use crate::node::status::own_info;
+use futures_util::future::LocalBoxFuture;
 use parking_lot::Mutex;
 use quorate_api::cluster::Hello;
 use quorate_api::{Header, Message};
@@ -132,26 +133,30 @@ pub async fn join(config: &NodeConfig, callers: &Callers) -> Result<(u64, EpochS
 ///
 /// # Errors
 /// If nodes of several clusters answer.
-pub async fn cluster_id(config: &NodeConfig) -> Result<Option<u64>, String> {
-    if config.cluster_id.is_some() {
-        return Ok(config.cluster_id);
-    }
-    let connector = &connector(config)?;
-    let asked = config.join.iter().map(|address| async move {
-        Some((cluster_at(connector, &address.to_string()).await.ok()?, address))
-    });
-    let answers = futures_util::future::join_all(asked).await;
-    let found = || answers.iter().flatten();
-    // Some members may not have heard of the id yet.
-    let Some((name, first)) = found().min_by_key(|it| it.0.id.is_none()) else { return Ok(None) };
-    let id = name.shown();
-    match found().map(|(other, at)| (other.shown(), at)).find(|it| !name.is_called(it.0)) {
-        None => Ok(Some(id)),
-        Some((other, second)) => Err(format!(
-            "{first} is of the cluster {id}, and {second} of {other}; put the right one into the \
+pub fn cluster_id(config: &NodeConfig) -> LocalBoxFuture<'_, Result<Option<u64>, String>> {
+    Box::pin(async move {
+        if config.cluster_id.is_some() {
+            return Ok(config.cluster_id);
+        }
+        let connector = &connector(config)?;
+        let asked = config.join.iter().map(|address| async move {
+            Some((cluster_at(connector, &address.to_string()).await.ok()?, address))
+        });
+        let answers = futures_util::future::join_all(asked).await;
+        let found = || answers.iter().flatten();
+        // Some members may not have heard of the id yet.
+        let Some((name, first)) = found().min_by_key(|it| it.0.id.is_none()) else {
+            return Ok(None);
+        };
+        let id = name.shown();
+        match found().map(|(other, at)| (other.shown(), at)).find(|it| !name.is_called(it.0)) {
+            None => Ok(Some(id)),
+            Some((other, second)) => Err(format!(
+                "{first} is of the cluster {id}, and {second} of {other}; put the right one into the \
              file of this node, or into that after `--like`, as `cluster_id`"
-        )),
-    }
+            )),
+        }
+    })
 }
 
 fn connector(config: &NodeConfig) -> Result<Connector, String> {

@@ -2,12 +2,12 @@
 
 use super::Cluster;
 use super::start::tied;
-use crate::common::error::{Error, JAVA};
-use crate::settings::spec::ClusterSpec;
-use crate::settings::target::Member;
-use crate::stores::cassandra::jemalloc::Jemalloc;
-use crate::stores::cassandra::server::{GC_LOG, Server};
-use crate::stores::cassandra::{Cassandra, NAME};
+use quorate_experiment::common::error::{Error, JAVA};
+use quorate_experiment::settings::spec::ClusterSpec;
+use quorate_experiment::settings::target::Member;
+use quorate_experiment::stores::cassandra::jemalloc::Jemalloc;
+use quorate_experiment::stores::cassandra::server::{GC_LOG, Server};
+use quorate_experiment::stores::cassandra::{Cassandra, NAME};
 use quorate_strategies::NodeId;
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -5,8 +5,8 @@ use super::node::{Process, metrics};
 use crate::backend::hosts::Host;
 use crate::backend::hosts::agent::http;
 use crate::backend::hosts::agent::processes::Launch;
-use crate::injection::dispatch::CONSENT_INTERVAL;
-use crate::settings::target::Member;
+use quorate_experiment::settings::target::Member;
+use quorate_measurement::injection::dispatch::CONSENT_INTERVAL;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 /// The gauges by which a node asks for the command.

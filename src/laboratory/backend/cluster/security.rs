@@ -1,10 +1,10 @@
 //! Certificates that exist only for one cluster of one run.
 
 use crate::backend::hosts::Fleet;
-use crate::common::error::Error;
-use crate::common::threads::at_once;
-use crate::settings::target::Member;
 use quorate_config::{ClusterConfig, Tls};
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::threads::at_once;
+use quorate_experiment::settings::target::Member;
 use quorate_security::{
     Authority, Credentials, Grant, Role, SecurityError, Subject, UserName, Users,
 };

@@ -8,10 +8,10 @@ use super::agent::identity_of;
 use super::agent::wire::{Inbox, MARK};
 use super::link::Link;
 use super::{Host, Reach};
-use crate::common::build::Build;
-use crate::common::error::Error;
 use crate::common::shell::quoted;
-use crate::common::{program, python};
+use quorate_experiment::common::build::Build;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::{program, python};
 
 /// How long a login, or a wait in a scheduler's queue, may take.
 const ANSWER_LIMIT_S: u32 = 120;

@@ -5,7 +5,7 @@
 //! the tightest bound.
 
 use super::{Host, clock};
-use crate::common::error::Error;
+use quorate_experiment::common::error::Error;
 use rustix::time::{ClockId, clock_gettime};
 use serde::{Deserialize, Serialize};
 use std::sync::LazyLock;

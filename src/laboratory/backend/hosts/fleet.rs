@@ -2,14 +2,14 @@
 
 use super::bootstrap::Program;
 use super::{Host, Reach, bootstrap, failure, launcher};
-use crate::common::build::Build;
-use crate::common::error::Error;
-use crate::common::interrupt::Interrupt;
-use crate::common::threads::at_once;
-use crate::plan::Plan;
-use crate::settings::hosts::Place;
-use crate::settings::launcher::Launcher;
-use crate::settings::spec::Backend;
+use quorate_experiment::common::build::Build;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::interrupt::Interrupt;
+use quorate_experiment::common::threads::at_once;
+use quorate_experiment::plan::Plan;
+use quorate_experiment::settings::hosts::Place;
+use quorate_experiment::settings::launcher::Launcher;
+use quorate_experiment::settings::spec::Backend;
 use quorate_strategies::NodeId;
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -3,10 +3,10 @@
 
 use super::link::Link;
 use super::{Fleet, Host, Reach};
-use crate::common::error::Error;
-use crate::common::interrupt::Interrupt;
-use crate::common::program;
-use crate::common::threads::at_once;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::interrupt::Interrupt;
+use quorate_experiment::common::program;
+use quorate_experiment::common::threads::at_once;
 use std::path::Path;
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! The commands that open a shell on a host, and that list the hosts of a scheduler.
 
-use crate::settings::hosts::{Entry, entries};
-use crate::settings::launcher::{HOST, Launcher};
+use quorate_experiment::settings::hosts::{Entry, entries};
+use quorate_experiment::settings::launcher::{HOST, Launcher};
 use std::process::{Command, Stdio};
 
 const SRUN: &str = "srun --nodes=1 --ntasks=1 --cpu-bind=none --mpi=none --nodelist={host}";

@@ -3,8 +3,8 @@
 use super::agent::calls::Call;
 use super::agent::wire::{Inbox, SILENCE_S, decode, encode, frame, outbox, unframe};
 use super::failure;
-use crate::common::error::Error;
 use parking_lot::Mutex;
+use quorate_experiment::common::error::Error;
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{BufRead, BufReader, Write};

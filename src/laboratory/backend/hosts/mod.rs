@@ -20,7 +20,7 @@ pub use self::spread::sweep;
 
 use self::agent::Agent;
 use self::agent::sample::Description;
-use crate::common::error::Error;
+use quorate_experiment::common::error::Error;
 use std::io::Write;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::{Path, PathBuf};

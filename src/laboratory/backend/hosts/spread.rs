@@ -3,9 +3,9 @@
 
 use super::fleet::Wanted;
 use super::{Fleet, Host};
-use crate::common::build::Build;
-use crate::common::error::Error;
-use crate::common::interrupt::Interrupt;
+use quorate_experiment::common::build::Build;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::interrupt::Interrupt;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::mpsc::channel;

@@ -1,6 +1,6 @@
 //! Describes this machine.
 
-use crate::common::build::unknown;
+use quorate_experiment::common::build::unknown;
 use quorate_platform::{cpu_model, file_system, memory_bytes};
 use quorate_report::store::hosts::Hardware;
 use std::path::Path;

@@ -1,6 +1,6 @@
 //! CPU time and memory of the nodes and of the load.
 
-use crate::stores;
+use quorate_drivers::exec::adapter_processes;
 use quorate_report::record::ProcessUse;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -23,7 +23,7 @@ pub type Usages = BTreeMap<String, Usage>;
 impl Usage {
     /// Of this process and the adapters that it has started.
     pub(crate) fn of_load() -> Option<Usage> {
-        let adapters = stores::adapter_processes().into_iter().filter_map(Usage::of);
+        let adapters = adapter_processes().into_iter().filter_map(Usage::of);
         Some(adapters.fold(Usage::of(std::process::id())?, |sum, it| it.and(sum)))
     }
 

@@ -2,7 +2,7 @@
 //!
 //! If this program is killed, the process dies with it, stopped or not.
 
-use crate::injection::schedule::PERIOD;
+use quorate_measurement::injection::schedule::PERIOD;
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,8 +1,8 @@
 //! When processes died and started. After the trial, their logs tell who noticed that, and when.
 //! To ask them meanwhile would add to their cost, and most to that of a slow detector.
 
-use crate::analysis::detection::{DetectionMonitor, DetectionResults};
 use crate::backend::hosts::clock::now_us;
+use quorate_measurement::analysis::detection::{DetectionMonitor, DetectionResults};
 use quorate_simulator::Event;
 use quorate_strategies::NodeId;
 

@@ -2,9 +2,9 @@
 
 use crate::backend::cluster::Cluster;
 use crate::backend::hosts::Host;
-use crate::common::error::Error;
-use crate::settings::target::Member;
 use parking_lot::{Condvar, Mutex};
+use quorate_experiment::common::error::Error;
+use quorate_experiment::settings::target::Member;
 use quorate_faults::{Conditions, Order};
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;

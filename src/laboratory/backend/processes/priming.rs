@@ -8,16 +8,16 @@ use super::Processes;
 use super::generators::Generators;
 use super::trial::RealTrial;
 use crate::backend::machine::resources::cpu_and_jit_s;
-use crate::backend::phases::Testbed;
-use crate::common::error::Error;
 use crate::common::progress::length;
-use crate::common::seeds::mix;
 use crate::common::status::Status;
-use crate::generator::preparation::Step;
-use crate::plan::carts::Carts;
-use crate::plan::reuse::{can_follow, needs_reload};
-use crate::plan::{Planned, operations};
-use crate::settings::spec::{LoadMode, Phases};
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::seeds::mix;
+use quorate_experiment::plan::carts::Carts;
+use quorate_experiment::plan::reuse::{can_follow, needs_reload};
+use quorate_experiment::plan::{Planned, operations};
+use quorate_experiment::settings::spec::{LoadMode, Phases};
+use quorate_measurement::generator::preparation::Step;
+use quorate_measurement::phases::Testbed;
 use quorate_report::metric::recorded::{PRIMING_S, UNSTEADY};
 use quorate_report::record::Mode;
 use quorate_workloads::Proportions;
@@ -215,7 +215,7 @@ fn is_steady(rounds: &[Costs]) -> bool {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use crate::settings::parse::Source;
+    use quorate_experiment::settings::parse::Source;
 
     /// After how many rounds a server with these costs is steady.
     fn rounds_needed(costs: impl Fn(f64) -> [f64; 2]) -> Option<usize> {
@@ -250,7 +250,7 @@ mod tests {
                  order: listed, cluster: {{fresh: when_needed}}, matrix: {{nodes: [3, 4]}}}}"
             );
             let source = Source { file: "x.yaml".to_string(), text };
-            let plan = crate::plan::of_file(&source);
+            let plan = quorate_experiment::plan::of_file(&source);
             assert_eq!(Vec::from_iter(plan.trials.iter().map(|it| it.cluster.nodes)), nodes);
         }
     }
@@ -258,7 +258,7 @@ mod tests {
     fn rehearsed(yaml: &str) -> (Vec<[f64; 4]>, u32) {
         let text = format!("{{name: x, question: y, {yaml}}}");
         let source = Source { file: "x.yaml".to_string(), text };
-        let plan = crate::plan::of_file(&source);
+        let plan = quorate_experiment::plan::of_file(&source);
         let (all, heavy) = rehearsals(&plan.trials);
         let shares = all.iter().map(|it| it.workload.proportions);
         (shares.map(|it| [it.read, it.update, it.scan, it.insert + it.delete]).collect(), heavy)

@@ -1,18 +1,18 @@
 //! Carries out the fault schedule of a trial in real time, and notes when each fault was there.
 
 use super::nodes::{Effects, RealNodes};
-use crate::analysis::convergence::Convergence;
-use crate::analysis::measures::Injected;
-use crate::analysis::noticed;
 use crate::backend::cluster::Cluster;
-use crate::common::error::Error;
-use crate::injection::dispatch::Dispatcher;
-use crate::injection::schedule;
-use crate::injection::schedule::Step;
-use crate::injection::window::{Window, note_kills};
-use crate::settings::centers::Links;
-use crate::settings::faults::Fault;
-use crate::settings::faults::node::Node;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::settings::centers::Links;
+use quorate_experiment::settings::faults::Fault;
+use quorate_experiment::settings::faults::node::Node;
+use quorate_measurement::analysis::convergence::Convergence;
+use quorate_measurement::analysis::measures::Injected;
+use quorate_measurement::analysis::noticed;
+use quorate_measurement::injection::dispatch::Dispatcher;
+use quorate_measurement::injection::schedule;
+use quorate_measurement::injection::schedule::Step;
+use quorate_measurement::injection::window::{Window, note_kills};
 use rustix::process::Signal;
 use std::borrow::Cow;
 

@@ -4,8 +4,8 @@ use crate::backend::cluster::Cluster;
 use crate::backend::hosts::Host;
 use crate::backend::hosts::agent::sample::Sample;
 use crate::backend::machine::resources::{Usages, cpu_and_jit_s, used};
-use crate::common::error::Error;
-use crate::common::threads::at_once;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::threads::at_once;
 use quorate_report::record::{MachineUse, ProcessUse};
 use quorate_report::store::hosts::HostUse;
 

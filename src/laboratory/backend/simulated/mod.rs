@@ -5,12 +5,13 @@ mod watch;
 use self::watch::Watch;
 use super::hosts::agent::transfer::PackedPlan;
 use super::hosts::{Host, interpreters};
-use super::simulation::{Bench, Ending};
-use super::{Backend, Context, Work, estimate, simulation};
-use crate::common::error::Error;
-use crate::common::python;
-use crate::plan::Planned;
-use crate::settings::spec;
+use super::{Backend, Context, Work, estimate};
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::python;
+use quorate_experiment::plan::Planned;
+use quorate_experiment::settings::spec;
+use quorate_measurement::simulation;
+use quorate_measurement::simulation::{Bench, Ending};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 pub struct Simulated<'a> {

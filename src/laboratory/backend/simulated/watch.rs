@@ -2,11 +2,11 @@
 
 use crate::backend::Context;
 use crate::backend::hosts::Host;
-use crate::backend::simulation::{Cost, Done};
 use crate::common::progress::{Progress, about};
 use crate::common::status::Status;
-use crate::plan::Planned;
-use crate::settings::spec::Backend;
+use quorate_experiment::plan::Planned;
+use quorate_experiment::settings::spec::Backend;
+use quorate_measurement::simulation::{Cost, Done};
 use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};

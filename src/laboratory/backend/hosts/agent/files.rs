@@ -1,9 +1,9 @@
 //! The files of an agent's nodes.
 
 use super::Agent;
-use crate::common::error::Error;
-use crate::stores::cassandra::server::paused_s;
 use bytes::Bytes;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::stores::cassandra::server::paused_s;
 use std::fs;
 use std::fs::File;
 use std::io::{Read, Seek, SeekFrom, Write};

@@ -1,14 +1,14 @@
 //! Asks a node for its health, status and metrics. The load does not use this.
 
 use super::http;
-use crate::generator::last_reads::SETTLE;
-use crate::stores::keyring;
-use crate::stores::transport::Transport;
 use bytes::Bytes;
 use http_body_util::BodyExt;
 use hyper_util::client::legacy;
 use hyper_util::client::legacy::ResponseFuture;
 use parking_lot::Mutex;
+use quorate_drivers::keyring;
+use quorate_drivers::transport::Transport;
+use quorate_measurement::generator::last_reads::SETTLE;
 use quorate_security::Credentials;
 use std::collections::BTreeMap;
 use std::error::Error as _;

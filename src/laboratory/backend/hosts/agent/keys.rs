@@ -1,8 +1,8 @@
 //! Keeps the keys of each cluster in a private folder, apart from the files that become results.
 
 use super::Agent;
-use crate::common::error::Error;
-use crate::stores::keyring;
+use quorate_drivers::keyring;
+use quorate_experiment::common::error::Error;
 use quorate_security::Credentials;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::fs::Permissions;

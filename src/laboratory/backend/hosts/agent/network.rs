@@ -2,7 +2,7 @@
 
 use super::http::has_handed_back;
 use super::{Agent, http};
-use crate::common::error::Error;
+use quorate_experiment::common::error::Error;
 use quorate_platform::ReservedPort;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};

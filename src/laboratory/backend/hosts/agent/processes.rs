@@ -3,11 +3,11 @@
 use super::Agent;
 use crate::backend::machine::resources::{Usage, forget_peak};
 use crate::backend::machine::throttle::Throttle;
-use crate::common::error::Error;
-use crate::common::program;
-use crate::settings::target::TargetChoice;
-use crate::stores::cassandra::installation::Installation;
-use crate::stores::programs::{find, installed_version};
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::program;
+use quorate_experiment::settings::target::TargetChoice;
+use quorate_experiment::stores::cassandra::installation::Installation;
+use quorate_experiment::stores::programs::{find, installed_version};
 use rustix::process::{Pid, Signal, kill_process};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

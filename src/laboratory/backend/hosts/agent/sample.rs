@@ -6,7 +6,7 @@ use crate::backend::machine::hardware::hardware;
 use crate::backend::machine::reference::Reference;
 use crate::backend::machine::resources::{Usage, Usages, forget_peak, used};
 use crate::backend::machine::watch::Watch;
-use crate::common::error::Error;
+use quorate_experiment::common::error::Error;
 use quorate_report::record::{MachineUse, ProcessUse};
 use quorate_report::store::hosts::Hardware;
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,7 @@ pub struct Description {
 impl Description {
     /// Of this process, without a folder or hardware.
     pub fn own() -> Description {
-        let (pid, program) = (std::process::id(), crate::common::program::words());
+        let (pid, program) = (std::process::id(), quorate_experiment::common::program::words());
         Description { pid, program, ..Description::default() }
     }
 }

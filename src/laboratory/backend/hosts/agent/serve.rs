@@ -3,10 +3,10 @@
 use super::calls::Call;
 use super::wire::{Inbox, MARK, SILENCE_S, decode, encode, frame, outbox, unframe};
 use super::{Agent, Job};
-use crate::common::error::Error;
-use crate::common::interrupt::Interrupt;
-use crate::common::python;
-use crate::common::scratch::Scratch;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::common::interrupt::Interrupt;
+use quorate_experiment::common::python;
+use quorate_experiment::common::scratch::Scratch;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::sync::Arc;

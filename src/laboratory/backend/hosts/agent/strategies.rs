@@ -1,8 +1,8 @@
 //! What the strategies on an agent's host have recorded or broken.
 
 use super::Agent;
-use crate::analysis::strategy_metrics::Readings;
-use crate::common::error::Error;
+use quorate_experiment::common::error::Error;
+use quorate_measurement::analysis::strategy_metrics::Readings;
 use quorate_strategies::guard::{Breach, Scope};
 use quorate_watchdog::timeout;
 use serde::Deserialize;

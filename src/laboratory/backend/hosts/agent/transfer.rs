@@ -1,8 +1,8 @@
 //! Planned and finished trials on their way between the runner and an agent.
 
-use crate::common::error::Error;
-use crate::plan::Planned;
 use bytes::Bytes;
+use quorate_experiment::common::error::Error;
+use quorate_experiment::plan::Planned;
 use quorate_report::record::{Latencies, OperationResult, ScheduleLag, Trial, Value};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -36,11 +36,11 @@ impl<'de> Deserialize<'de> for PackedPlan {
 
 #[derive(Serialize, Deserialize)]
 pub struct PackedTrial {
-    #[serde(with = "crate::generator::transfer")]
+    #[serde(with = "quorate_measurement::generator::transfer")]
     operations: Vec<OperationResult>,
-    #[serde(with = "crate::generator::transfer")]
+    #[serde(with = "quorate_measurement::generator::transfer")]
     by_node: BTreeMap<String, Latencies>,
-    #[serde(with = "crate::generator::transfer")]
+    #[serde(with = "quorate_measurement::generator::transfer")]
     schedule: ScheduleLag,
     history: Bytes,
     seconds: Vec<quorate_report::record::SecondHistograms>,
@@ -87,14 +87,14 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use crate::backend::hosts::agent::wire::{decode, encode};
-    use crate::settings::parse::Source;
+    use quorate_experiment::settings::parse::Source;
 
     #[test]
     fn the_trials_of_shipped_experiments_arrive_unchanged() {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../experiments");
         for name in ["data_centers", "kill", "pbs", "stores", "trace"] {
             let source = Source::read(format!("{folder}/{name}.yaml").as_ref()).unwrap();
-            let plan = crate::plan::of_file(&source);
+            let plan = quorate_experiment::plan::of_file(&source);
             for sent in plan.trials.iter().filter(|it| it.cell.repeat == 1) {
                 let arrived: PackedPlan = decode(&encode(&PackedPlan::new(sent))).unwrap();
                 assert_eq!(format!("{:?}", arrived.unpack().unwrap()), format!("{sent:?}"));

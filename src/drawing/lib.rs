@@ -1,0 +1,35 @@
+//! Pictures as lists of shapes, and their files: SVG, PNG and PDF.
+//!
+//! It knows nothing of plots. It is apart from `quorate-report` because it works on each pixel, and
+//! so needs optimisation.
+
+mod output;
+mod pdf;
+mod shapes;
+
+pub use output::{glyph_warning, missing_glyphs, png, svg, text_width};
+pub use pdf::pdf;
+pub use shapes::{Anchor, Colour, Dash, Drawing, Point, Shape, Text};
+
+/// Text of 11 to 13 logical pixels prints at 6 to 7 points.
+pub const PIXELS_PER_CM: f64 = 440.0 / 8.5;
+
+/// Why plotters or the encoder of PNG has failed.
+pub type Failure = Box<dyn std::error::Error>;
+
+/// Whether a character steers a terminal or the direction of text, or is not allowed in XML.
+pub fn is_unprintable(letter: char) -> bool {
+    let is_direction = matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    letter.is_control() || is_direction || matches!(letter, '\u{fffe}' | '\u{ffff}')
+}
+
+/// The items without repeats, in the order of their first appearance.
+pub fn distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut seen = Vec::new();
+    for item in items {
+        if !seen.contains(&item) {
+            seen.push(item);
+        }
+    }
+    seen
+}
