@@ -1,6 +1,5 @@
 //! The `quorate` binary: the library's entry point with the built-in strategies.
 
-#[cfg(feature = "jemalloc")]
 use quorate_allocator as _;
 
 fn main() -> std::process::ExitCode {

@@ -337,7 +337,7 @@ fn from_text(text: &str, origin: &str, name: Option<&str>) -> Result<Workload, W
         let name = name.map_or(Workload::default().name, str::to_string);
         return Ok(Workload { name, ..properties.workload(origin)? });
     }
-    let mut overrides: Overrides = serde_yaml::from_str(text)
+    let mut overrides: Overrides = quorate_schema::yaml::read_loosely(text)
         .map_err(|error| WorkloadError::malformed(origin, text, &error))?;
     if let (Some(trace), Some(folder)) = (&mut overrides.trace, Path::new(origin).parent()) {
         trace.file = Trace::locate(folder, &trace.file);

@@ -282,7 +282,7 @@ fn hash_manifest(manifest: &mut Value) -> String {
 
 fn parse_manifest(input: impl Read) -> Result<Manifest, FormatError> {
     let text = quorate_schema::text::read(input, MANIFEST_BYTES).map_err(FormatError::NoText)?;
-    let mut document: Value = serde_json::from_str(&text).map_err(FormatError::NoJson)?;
+    let mut document: Value = quorate_schema::json::read(&text).map_err(FormatError::NoJson)?;
     let format = document["format"].as_u64().ok_or(FormatError::NoFormat)?;
     let known = [WHOLE_FORMAT, PARTIAL_FORMAT];
     if !known.contains(&format) {
@@ -292,7 +292,8 @@ fn parse_manifest(input: impl Read) -> Result<Manifest, FormatError> {
     if document["sha256"] != hash_manifest(&mut manifest) {
         return Err(FormatError::ManifestChecksum);
     }
-    let manifest: Manifest = serde_json::from_value(manifest).map_err(FormatError::Fields)?;
+    let manifest: Manifest =
+        quorate_schema::json::from_value(&manifest).map_err(FormatError::Fields)?;
     let is_consistent = (format == WHOLE_FORMAT) == manifest.shortfall.is_empty();
     if is_consistent { Ok(manifest) } else { Err(FormatError::OtherFormat(format)) }
 }

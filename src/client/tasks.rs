@@ -232,7 +232,7 @@ pub(super) fn describe<'a>(
         let may_hang = shared.down.contains(&node) && !is_back;
         let answer = tokio::select! {
             answer = status_at(&shared.connector, address, timeout) => answer,
-            () = tokio::time::sleep(2 * timeout), if may_hang => Err("DNS lookup timeout".to_string()),
+            () = tokio::time::sleep(2 * timeout), if may_hang => Err("DNS lookup timeout".into()),
         };
         let address = address.to_string();
         let what = match answer {

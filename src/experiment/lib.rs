@@ -14,6 +14,11 @@
 //! * The whole file is checked before anything starts. An error names the file, the line, the field
 //!   and what is allowed.
 //! * Nothing here runs for each request, because the crate is built without optimisation.
+//!
+//! # Caveats
+//!
+//! * A cell is checked by writing it as YAML and reading that again, so that its errors are those
+//!   of a file. A plan therefore takes some milliseconds for each cell.
 
 pub mod common;
 pub mod plan;

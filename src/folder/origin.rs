@@ -69,7 +69,7 @@ pub fn claim(
     kept: &[String],
 ) -> Result<(), FolderError> {
     let now = Origin::new(config.id, &ClusterState::of(settings), cluster_id);
-    match engine.get(&ORIGIN)?.and_then(|it| serde_json::from_slice::<Origin>(&it).ok()) {
+    match engine.get(&ORIGIN)?.and_then(|it| quorate_schema::json::read::<Origin>(&it).ok()) {
         Some(before) if before == now => return Ok(()),
         Some(before) if before.id != now.id => {
             let path = config.data.display().to_string();

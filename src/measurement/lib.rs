@@ -8,10 +8,13 @@
 //!   simulation  a trial in virtual time
 //! ```
 //!
-//! Each layer uses only those above it. All code of an experiment that runs for each request
-//! belongs here, because this crate is optimised, and `quorate-experiment` and `quorate-laboratory`
-//! are not. A generic function is compiled in the crate that calls it, so what they call here must
-//! not be generic if its speed matters.
+//! Each layer uses only those above it. Work for each request belongs here or in `quorate-drivers`,
+//! because `quorate-experiment` and `quorate-laboratory` are not optimised.
+//!
+//! # Caveats
+//!
+//! * A generic function is compiled in the crate that calls it. So what those crates call here must
+//!   not be generic if its speed matters.
 
 pub mod analysis;
 pub mod generator;

@@ -1,6 +1,6 @@
 //! Order-preserving operations on lists.
 
-pub(crate) use quorate_drawing::distinct;
+pub(crate) use quorate_formats::distinct;
 
 use std::collections::HashMap;
 

@@ -55,5 +55,5 @@ fn folders(of: &Path) -> Result<Vec<PathBuf>, ReportError> {
 fn read<T: DeserializeOwned>(path: &Path) -> Option<T> {
     // A pipe or a device might never end.
     path.is_file().then_some(())?;
-    serde_json::from_str(&files::read(path).ok()?).ok()
+    quorate_schema::json::read(&files::read(path).ok()?).ok()
 }

@@ -1,6 +1,6 @@
 //! Text for terminals: wrapped paragraphs, and tables that fit the width.
 
-use quorate_drawing::is_unprintable;
+use quorate_formats::is_unprintable;
 use serde::Serialize;
 use std::fmt;
 use std::path::Path;

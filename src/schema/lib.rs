@@ -11,7 +11,7 @@
 //!
 //! [`of`] gives the JSON schema of a type, [`check`] holds a value against it, and [`fields`] lists
 //! it for people. [`yaml`] reads the files and says what is wrong in them, with its place.
-//! [`text`] decodes these and all other text files.
+//! [`text`] decodes these and all other text files. [`json`] reads what programs have written.
 //!
 //! # Caveats
 //!
@@ -20,7 +20,9 @@
 //! others: types, limits, names to choose from, and alternatives.
 
 mod check;
+pub mod erased;
 mod fields;
+pub mod json;
 mod limit;
 mod near;
 pub mod text;

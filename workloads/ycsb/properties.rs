@@ -77,7 +77,7 @@ impl Properties {
         }
         // In Java, unlike in YAML, leading zeros mean nothing.
         let value = value.parse::<u64>().map_or(value.to_lowercase(), |it| it.to_string());
-        let parsed = serde_yaml::from_str(&value).map(Some);
+        let parsed = quorate_schema::yaml::read_loosely(&value).map(Some);
         parsed.map_err(|error| self.error(name, Malformed::new(&value, &error).message))
     }
 

@@ -89,7 +89,7 @@ pub fn take(session: &Arc<Session>, options: &Options) -> Result<Archive> {
 fn conflict_settings(session: &Session) -> Option<Value> {
     let members = session.runtime.block_on(session.client.describe_all());
     let answer = members.nodes.iter().find_map(|(_, answer)| answer.as_ref().ok())?;
-    serde_json::from_str(&answer.status.conflict).ok()
+    quorate_schema::json::read(&answer.status.conflict).ok()
 }
 
 /// Records the lowest level of the backup, and what it may miss.

@@ -47,7 +47,7 @@ impl Basis {
             keyspaces,
             factor: agreement.settings.factor(),
             // A strategy that this program lacks may depend on clocks, like the default.
-            conflict: serde_json::from_str(&view.conflict).unwrap_or_default(),
+            conflict: quorate_schema::json::read(&view.conflict).unwrap_or_default(),
             members: members.collect(),
             silent: all.nodes.iter().filter(|it| it.1.is_err()).map(|it| it.0).collect(),
             defaults: defaults.collect::<Option<_>>()?,

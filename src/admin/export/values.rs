@@ -26,8 +26,9 @@ impl<'a> Resolvers<'a> {
             Some((name, data)) => json!({ name: { "type": data } }),
             None => json!(name),
         };
-        let default: Choice<Conflict> = serde_json::from_value(settings.unwrap_or_else(named))
-            .map_err(|source| ExportError::UnknownStrategy { name: name.clone(), source })?;
+        let default: Choice<Conflict> =
+            quorate_schema::json::from_value(&settings.unwrap_or_else(named))
+                .map_err(|source| ExportError::UnknownStrategy { name: name.clone(), source })?;
         let own = |it: &'a Keyspace| Some((it.prefix.as_str(), it.conflict.as_ref()?.build()));
         let by_prefix = schema.keyspaces.iter().filter_map(own).collect();
         Ok(Resolvers { schema, default: default.build(), by_prefix, at_ms })

@@ -79,7 +79,7 @@ fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<Cluster
         return Some(ClusterError::Problem { id, problem: status.problem.clone() });
     }
     let depth = |it: &StatusReply| {
-        let repair: serde_json::Value = serde_json::from_str(&it.repair).unwrap_or_default();
+        let repair: serde_json::Value = quorate_schema::json::read(&it.repair).unwrap_or_default();
         repair.pointer("/merkle/depth").cloned()
     };
     if let Some(other) = running.iter().find(|it| depth(it) != depth(status)) {

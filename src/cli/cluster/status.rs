@@ -358,7 +358,7 @@ fn hot_keys_as_json(status: &StatusReply) -> Value {
 
 /// Nodes send strategies as JSON. Another release may send something else.
 fn strategy(text: &str) -> Value {
-    serde_json::from_str(&unmarked(text)).unwrap_or_else(|_| Value::String(text.to_string()))
+    quorate_schema::json::read(&unmarked(text)).unwrap_or_else(|_| Value::String(text.to_string()))
 }
 
 #[cfg(test)]

@@ -30,7 +30,7 @@ pub fn size(bytes: f64) -> String {
 pub fn plain(strategy: &str) -> String {
     let mut strategy = unmarked(strategy);
     // `--json` has all of them.
-    if let Ok(mut tree) = serde_json::from_str::<Value>(&strategy)
+    if let Ok(mut tree) = quorate_schema::json::read::<Value>(&strategy)
         && let Some(splits) = tree.pointer_mut("/ranges/splits")
     {
         *splits = format!("({} keys)", splits.as_array().map_or(0, Vec::len)).into();

@@ -116,7 +116,7 @@ pub fn run(
             &BUILD,
             (count, |index| json!([line, batch(index)])),
             &|warning| say(format!("quorate: {warning}")),
-            |result| keep(serde_json::from_value(result).map_err(Into::into)),
+            |result| keep(quorate_schema::json::from_value(&result).map_err(Into::into)),
         )?;
     } else {
         (0..count).all(|index| keep(args.play(batch(index)).map(Swept::new)));
@@ -127,7 +127,7 @@ pub fn run(
 /// Runs one batch on an agent. `parse` reads the runner's command line.
 pub fn job(job: Value, parse: fn(Vec<String>) -> anyhow::Result<Args>) -> Result<Value, String> {
     let run = || {
-        let (line, seeds): (Vec<String>, Range<u64>) = serde_json::from_value(job)?;
+        let (line, seeds): (Vec<String>, Range<u64>) = quorate_schema::json::from_value(&job)?;
 
         anyhow::Ok(json!(Swept::new(parse(line)?.play(seeds)?)))
     };

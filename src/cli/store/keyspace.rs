@@ -59,8 +59,8 @@ struct Create {
 }
 
 fn conflict(text: &str) -> Result<Choice<Conflict>, String> {
-    let of_type = serde_json::from_value(json!({ "crdt": { "type": text } }));
-    of_type.or_else(|_| serde_yaml::from_str(text)).map_err(|error| {
+    let of_type = quorate_schema::json::from_value(&json!({ "crdt": { "type": text } }));
+    of_type.or_else(|_| quorate_schema::yaml::read_loosely(text)).map_err(|error| {
         format!("{error}; the types g_counter, pn_counter, g_set and or_set are allowed, too")
     })
 }

@@ -35,7 +35,7 @@ pub struct Args {
 
 /// Reads a strategy with its settings from the command line.
 pub fn choice(family: &str, text: &str) -> Result<AnyChoice, String> {
-    let value: Value = serde_yaml::from_str(text)
+    let value: Value = quorate_schema::yaml::read_loosely(text)
         .map_err(|_| format!("found `{text}`; allowed: NAME, or 'NAME: {{SETTING: VALUE}}'"))?;
     AnyChoice::read(family, value)
 }

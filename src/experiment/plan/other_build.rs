@@ -26,7 +26,7 @@ pub fn hold(source: &Source, spec: &mut Experiment) -> Result<(), SpecError> {
     for value in axes.flat_map(|(_, values)| values) {
         let allowed = "allowed: the path of a build of quorate, or a name and its path, such as \
                        {old: ../old/quorate}";
-        let binary = serde_json::from_value(value.clone())
+        let binary = quorate_schema::json::from_value(value)
             .map_err(|_| source.error("matrix.binary", format!("found {value}; {allowed}")))?;
         let held = held(source, "matrix.binary", &binary)?;
         *value = serde_json::to_value(held).expect("a binary has only string keys");

@@ -52,7 +52,7 @@ fn run_of(source: &Source, file: &Path) -> Option<(PathBuf, RunInfo)> {
     let recorded: serde_json::Value = quorate_schema::yaml::read(&source.text).ok()?;
     recorded.to_string().contains(&serde_json::to_string(file).ok()?).then_some(())?;
     let info = quorate_schema::text::read_file(&spec.with_file_name("run.json")).ok()?;
-    Some((spec.parent()?.to_path_buf(), serde_json::from_str(&info).ok()?))
+    Some((spec.parent()?.to_path_buf(), quorate_schema::json::read(&info).ok()?))
 }
 
 /// Each ending of the path, the longest first, in the run's folder and in those above it. One of

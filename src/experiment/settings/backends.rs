@@ -52,7 +52,7 @@ pub fn apply(source: &Source, spec: &mut Value, value: Value) -> Result<(), Spec
         spec[BACKEND_LABEL] = value;
         return Ok(());
     };
-    let settings = Settings::deserialize(given).map_err(|_| {
+    let settings = quorate_schema::json::from_value::<Settings>(given).map_err(|_| {
         let allowed = "`measure_s` (seconds), `repeats` (1 or more), `only` (a list of name=value)";
         source.error(FIELD, format!("found {given} for `{name}`; allowed: {allowed}"))
     })?;

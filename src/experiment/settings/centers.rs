@@ -49,7 +49,7 @@ pub struct Links {
 }
 
 impl Links {
-    /// Of a cluster that has passed [`check`].
+    /// Of a cluster that has passed `check`.
     pub fn of(cluster: &ClusterSpec) -> Links {
         Links::parse(cluster).unwrap_or_default()
     }
@@ -145,7 +145,7 @@ pub(crate) fn check(spec: &Experiment) -> Result<(), OutOfRange> {
     let refuse =
         |found: &str, allowed: &str| Err(OutOfRange::new("cluster.locations", found, allowed));
     for (at, name) in cluster.locations.iter().enumerate() {
-        let is_name = match serde_json::from_value(name.as_str().into()) {
+        let is_name = match quorate_schema::json::from_value(&name.as_str().into()) {
             Ok(Node::Named(_)) => !centers[..at].contains(name),
             _ => *name == format!("dc{}", at + 1),
         };

@@ -39,7 +39,7 @@ impl Paths {
             Some(text) => yaml::read::<Value>(text).ok(),
             None => yaml::read::<Value>(&source.text).ok().and_then(|it| it.get(FIELD).cloned()),
         };
-        value.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
+        value.and_then(|it| quorate_schema::json::from_value(&it).ok()).unwrap_or_default()
     }
 
     /// Those for which no file of the same name is loaded.

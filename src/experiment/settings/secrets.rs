@@ -17,7 +17,7 @@ pub fn pack(credentials: &impl Serialize) -> Secrets {
 }
 
 pub fn unpack<T: DeserializeOwned>(secrets: &Secrets) -> Result<T, String> {
-    T::deserialize(&secrets.credentials)
+    quorate_schema::json::from_value::<T>(&secrets.credentials)
         .map_err(|_| "the credentials are of another target".to_string())
 }
 

@@ -158,8 +158,8 @@ pub fn read(path: &Path, wall_s: u64) -> Result<Option<Stored>, FolderError> {
     let damaged = |what: String| FolderError::Damaged { path: path.display().to_string(), what };
     let malformed = |error: serde_json::Error| damaged(error.to_string());
     let AnyFormat { format: found, agreement } =
-        serde_json::from_slice(&bytes).map_err(malformed)?;
-    let fields: Value = serde_json::from_slice(&bytes).map_err(malformed)?;
+        quorate_schema::json::read(&bytes).map_err(malformed)?;
+    let fields: Value = quorate_schema::json::read(&bytes).map_err(malformed)?;
     if !(2..=NEWEST_FORMAT).contains(&found) {
         let other = FolderError::OtherFormat { path: path.display().to_string(), found };
         return Err(other_version(path, &fields, other));
@@ -175,7 +175,7 @@ pub fn read(path: &Path, wall_s: u64) -> Result<Option<Stored>, FolderError> {
     if let Some(why) = lacking(&fields).filter(|_| !fails_checksum(&fields)) {
         return Err(FolderError::refused(path, format!("the data {why}")));
     }
-    let stored: Stored = serde_json::from_slice(&bytes).map_err(malformed)?;
+    let stored: Stored = quorate_schema::json::read(&bytes).map_err(malformed)?;
     if fails_checksum(&fields) {
         return Err(damaged("it does not match its checksum".to_string()));
     }

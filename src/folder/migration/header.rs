@@ -52,7 +52,7 @@ impl Header {
             return Ok(None);
         }
         let bytes = std::fs::read(path).unwrap_or_default();
-        let fields: Value = serde_json::from_slice(&bytes).unwrap_or_default();
+        let fields: Value = quorate_schema::json::read(&bytes).unwrap_or_default();
         if let Ok(found) = u32::deserialize(&fields["format"])
             && found > NEWEST_FORMAT
         {

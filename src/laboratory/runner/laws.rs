@@ -29,7 +29,7 @@ fn ask<T: DeserializeOwned>(choice: &AnyChoice, flag: &str) -> Result<Result<T, 
     let output = command.output().map_err(Error::io("start", &program::file()))?;
     // The strategy may have printed lines of its own.
     let stdout = String::from_utf8_lossy(&output.stdout);
-    let read = stdout.lines().next_back().and_then(|it| serde_json::from_str(it).ok());
+    let read = stdout.lines().next_back().and_then(|it| quorate_schema::json::read(it).ok());
     Ok(read.ok_or_else(|| {
         let said = String::from_utf8_lossy(&output.stderr);
         let last = said.lines().rfind(|it| !it.trim().is_empty()).unwrap_or("no message");

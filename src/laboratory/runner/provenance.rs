@@ -32,7 +32,7 @@ pub(super) fn command(trials: &[Planned]) -> String {
     let line = Vec::from_iter(words.map(|it| quoted(&redacted(it, &ignored)))).join(" ");
     let Some(input) = program::input() else { return line };
     // On one line, so that it survives being copied from a table.
-    let json = serde_json::from_str::<serde_json::Value>(input).map(|it| it.to_string());
+    let json = quorate_schema::json::read::<serde_json::Value>(input).map(|it| it.to_string());
     let lines = Vec::from_iter(json.as_deref().unwrap_or(input).lines().map(quoted));
     format!("printf '%s\\n' {} | {line}", lines.join(" "))
 }

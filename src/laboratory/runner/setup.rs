@@ -172,7 +172,7 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
     facts.extend(own.map(|(name, value)| match (&name[..], &value[..]) {
         ("network.ordered", "true") => "a slow packet holds up those behind it".to_string(),
         (_, list) if name.ends_with(".splits") => {
-            let splits = serde_json::from_str::<Vec<String>>(list).unwrap_or_default();
+            let splits = quorate_schema::json::read::<Vec<String>>(list).unwrap_or_default();
             format!("{} key ranges", splits.len() + 1)
         }
         ("network.loss", _) => format!("{name} {value} (messages lost for good, above TCP)"),

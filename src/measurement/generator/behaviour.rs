@@ -19,7 +19,7 @@ pub struct Behaviour {
     /// See [`super::shared_count`].
     pub keeps_tallies: bool,
     pub carts: Option<Carts>,
-    /// See [`super::read_sizes`].
+    /// See `read_sizes.rs`.
     pub sizes_reads: bool,
     /// Each request draws its coordinator at random, as the PBS model assumes. With round robin, a
     /// read right after a write avoids that write's coordinator, and is stale too often.

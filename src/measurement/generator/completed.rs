@@ -27,6 +27,8 @@ impl Completed {
 #[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub struct Ended {
     /// Those that ended before the measured phase. Only their response times count.
+    #[serde(with = "crate::generator::transfer")]
     pub warm_up: Vec<Completed>,
+    #[serde(with = "crate::generator::transfer")]
     pub measured: Vec<Completed>,
 }

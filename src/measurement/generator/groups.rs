@@ -101,18 +101,18 @@ impl Groups {
         self.all.iter().map(|it| &*it.in_flight)
     }
 
-    /// See [`InFlight::latest`].
+    /// See `InFlight::latest`.
     pub fn latest(&self) -> Option<(Interval, u64)> {
         let each = self.each().filter_map(InFlight::latest);
         each.reduce(|one, other| (together(one.0, other.0), one.1 + other.1))
     }
 
-    /// See [`InFlight::take_window`].
+    /// See `InFlight::take_window`.
     pub fn take_window(&self) -> Option<Interval> {
         self.each().filter_map(InFlight::take_window).reduce(together)
     }
 
-    /// See [`InFlight::unwritten`].
+    /// See `InFlight::unwritten`.
     pub fn unwritten(&self) -> Vec<u64> {
         self.each().flat_map(InFlight::unwritten).collect()
     }
@@ -122,7 +122,7 @@ impl Groups {
         self.each().map(InFlight::count).sum()
     }
 
-    /// See [`InFlight::operations_left`].
+    /// See `InFlight::operations_left`.
     pub fn operations_left(&self) -> Option<u64> {
         self.each().map(InFlight::operations_left).sum()
     }

@@ -4,7 +4,7 @@
 //! shows. Records that no operation has touched are read, too. They enter the history only if one
 //! of them has changed, or was not read.
 
-use super::batch::Requests;
+use super::batch::{Batch, Requests};
 use super::history::{Asked, Kept, Recorded};
 use super::shared_count::Tallies;
 use super::{Clock, LoadResult, level_for};
@@ -13,9 +13,11 @@ use quorate_api::{Level, Operation as Ask, Reply, Request};
 use quorate_checks::{Action, LAST_READER, Operation, Outcome, Value};
 use quorate_client::Route;
 use quorate_config::Replication;
+use quorate_drivers::Store;
 use quorate_experiment::plan::Planned;
 use quorate_experiment::plan::shared_count::needs_tallies;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// How long the cluster is left alone before them: late writes arrive, and hints are handed over.
@@ -58,6 +60,11 @@ pub struct LastReads {
 }
 
 impl LastReads {
+    /// Not generic, so that the batch is compiled in this crate.
+    pub fn begin(self, store: Arc<dyn Store>) -> Arc<Batch<LastReads>> {
+        Batch::begin(store, self)
+    }
+
     /// One batch after the other. Each copy of a counter may have other increments, so counters
     /// are then read from all copies at once.
     pub fn of(touched: &Touched, planned: &Planned, clock: &Clock) -> Vec<LastReads> {

@@ -1,12 +1,13 @@
 //! The unmeasured requests that prepare a cluster for its trials.
 
-use super::batch::Requests;
+use super::batch::{Batch, Requests};
 use super::in_flight::is_genuine;
 use super::level_for;
 use super::shared_count::Loading;
 use parking_lot::Mutex;
 use quorate_api::{Operation, Reply, Request};
 use quorate_client::Route;
+use quorate_drivers::Store;
 use quorate_experiment::plan::Planned;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -52,6 +53,11 @@ pub struct Preparation {
 }
 
 impl Preparation {
+    /// Not generic, so that the batch is compiled in this crate.
+    pub fn begin(self, store: Arc<dyn Store>) -> Arc<Batch<Preparation>> {
+        Batch::begin(store, self)
+    }
+
     pub fn new(step: Step, planned: Arc<Planned>, loading: Loading) -> Preparation {
         Preparation { step, planned, loading, flawed: Mutex::default() }
     }

@@ -1,6 +1,8 @@
 //! Lossless serialisation of a load's results. The result files keep histograms and histories
 //! beside their JSON, so the types' own serialisation leaves those out.
 
+use super::completed::Completed;
+use bytes::Bytes;
 use quorate_checks::{Action, Operation, Outcome, Suffix, Value, Version};
 use quorate_report::record::{Latencies, OperationResult, ScheduleLag, latencies};
 use serde::de::DeserializeOwned;
@@ -123,26 +125,55 @@ enum OutcomeForm {
 
 /// An operation without field names: a history has millions.
 #[derive(Serialize, Deserialize)]
-pub struct Row(
+struct Row(
     #[serde(with = "ActionForm")] Action,
     #[serde(with = "OutcomeForm")] Outcome,
     (u32, u32, Option<NonZeroU64>, bool, u64, u64),
 );
 
-impl Pack for Operation {
-    type Packed = Row;
+impl Pack for Vec<Operation> {
+    type Packed = Bytes;
 
-    fn pack(&self) -> Row {
-        let Operation { client, key, is_update, invoked_us, ended_us, .. } = *self;
-        let version = self.version.map(|it| it.0);
-        Row(self.action, self.outcome, (client, key, version, is_update, invoked_us, ended_us))
+    fn pack(&self) -> Bytes {
+        let row = |it: &Operation| {
+            let Operation { client, key, is_update, invoked_us, ended_us, .. } = *it;
+            let version = it.version.map(|it| it.0);
+            Row(it.action, it.outcome, (client, key, version, is_update, invoked_us, ended_us))
+        };
+        encode(&Vec::from_iter(self.iter().map(row)))
     }
 
-    fn unpack(Row(action, outcome, rest): Row) -> Operation {
-        let (client, key, version, is_update, invoked_us, ended_us) = rest;
-        let version = version.map(Version);
-        Operation { client, key, action, version, is_update, invoked_us, ended_us, outcome }
+    fn unpack(packed: Bytes) -> Self {
+        let operation = |Row(action, outcome, rest)| {
+            let (client, key, version, is_update, invoked_us, ended_us) = rest;
+            let version = version.map(Version);
+            Operation { client, key, action, version, is_update, invoked_us, ended_us, outcome }
+        };
+        decode::<Vec<Row>>(&packed).into_iter().map(operation).collect()
     }
+}
+
+impl Pack for Vec<Completed> {
+    type Packed = Bytes;
+
+    fn pack(&self) -> Bytes {
+        encode(self)
+    }
+
+    fn unpack(packed: Bytes) -> Self {
+        decode(&packed)
+    }
+}
+
+/// A list with an item for each request is encoded here, where the code is optimised.
+fn encode(list: &impl Serialize) -> Bytes {
+    let mut bytes = Vec::new();
+    ciborium::into_writer(list, &mut bytes).expect("a load makes no appends");
+    bytes.into()
+}
+
+fn decode<T: DeserializeOwned>(bytes: &[u8]) -> T {
+    ciborium::from_reader(bytes).expect("the same build has encoded it")
 }
 
 #[derive(Serialize, Deserialize)]

@@ -87,7 +87,7 @@ impl Epochs {
 
     /// If they cannot be read, the keyspaces are tried once more.
     pub fn loaded_refusals(&mut self, saved: Result<Option<Bytes>, String>) {
-        let saved = saved.ok().flatten().and_then(|it| serde_json::from_slice(&it).ok());
+        let saved = saved.ok().flatten().and_then(|it| quorate_schema::json::read(&it).ok());
         self.creations.verdicts = Verdicts::Known(saved.unwrap_or_default());
     }
 

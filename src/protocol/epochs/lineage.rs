@@ -28,7 +28,7 @@ pub(crate) enum Descent {
 
 /// The state that the register of an epoch has accepted.
 pub(super) fn accepted_state(record: &Record) -> Option<EpochState> {
-    serde_json::from_slice(record.first()?.payload?.value).ok()
+    quorate_schema::json::read(record.first()?.payload?.value).ok()
 }
 
 impl Epochs {

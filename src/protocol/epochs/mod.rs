@@ -194,7 +194,7 @@ impl Epochs {
             Reply::Written { .. } | Reply::Sum(_) => (Some(proposed.state), reply),
             Reply::Read(ref answer) => {
                 let value = answer.values.first().map(|shown| &shown.payload.value);
-                (value.and_then(|value| serde_json::from_slice(value).ok()), reply)
+                (value.and_then(|value| quorate_schema::json::read(value).ok()), reply)
             }
             // Another node has finished this proposal.
             Reply::Failed(_)

@@ -34,7 +34,9 @@ impl Node {
 
     /// It is told again if it does not know yet whether it has given the sender up.
     pub(super) fn told_topology(&mut self, now: Now, state: &[u8], out: &mut Vec<Effect>) {
-        if let (Ok(state), Some(_)) = (serde_json::from_slice(state), self.epochs.is_undecided()) {
+        if let (Ok(state), Some(_)) =
+            (quorate_schema::json::read(state), self.epochs.is_undecided())
+        {
             self.learn(now, state, out);
         }
     }

@@ -384,7 +384,7 @@ impl Bootstrap {
 
     /// Skips what an earlier incarnation has read in this epoch.
     pub fn resume(&mut self, epoch: u64, saved: &[u8]) {
-        let saved = serde_json::from_slice::<Progress>(saved).ok().filter(|it| it.0 == epoch);
+        let saved = quorate_schema::json::read::<Progress>(saved).ok().filter(|it| it.0 == epoch);
         for (id, after) in saved.into_iter().flat_map(|(_, sources)| sources) {
             if let Some(source) = self.source(id).filter(|it| it.after < after && !it.is_read) {
                 source.move_to(after.into());

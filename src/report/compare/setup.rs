@@ -71,12 +71,12 @@ fn differences(before: &Path, after: &Path) -> Result<(Vec<Obstacle>, Vec<String
         let text =
             quorate_schema::text::read_file(&path).map_err(ReportError::io("read", &path))?;
         let mut settings = BTreeMap::new();
-        flatten(&serde_yaml::from_str(&text).unwrap_or_default(), "", &mut settings);
+        flatten(&quorate_schema::yaml::read_loosely(&text).unwrap_or_default(), "", &mut settings);
         Ok::<_, ReportError>(settings)
     };
     let draw_rings = [before, after].map(|folder| {
         let info = files::read(&folder.join(files::RUN)).ok()?;
-        serde_json::from_str::<Value>(&info).ok()?["draws_rings"].as_bool()
+        quorate_schema::json::read::<Value>(&info).ok()?["draws_rings"].as_bool()
     });
     let (before, after) = (read(before)?, read(after)?);
     let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();

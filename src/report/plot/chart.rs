@@ -5,7 +5,7 @@ use super::{Kind, Whiskers};
 use crate::collect::grouped;
 use crate::metric::Estimate;
 use crate::tidy::{Header, digits, encode};
-use quorate_drawing::Colour;
+use quorate_formats::Colour;
 use std::collections::BTreeMap;
 
 /// A value in the unit of its axis.

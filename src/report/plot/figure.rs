@@ -4,8 +4,8 @@ use super::hatch::Fill;
 use super::panel::{Frame, Panel};
 use super::style::{self, LineStyle};
 use super::{PlotError, wrap};
-use quorate_drawing::PIXELS_PER_CM;
-use quorate_drawing::{Drawing, Text};
+use quorate_formats::PIXELS_PER_CM;
+use quorate_formats::{Drawing, Text};
 
 /// The label of a legend's entry, and a sample of what it names.
 pub(super) type Entry = (String, Sample);

@@ -63,7 +63,7 @@ pub(crate) fn draw_run(
         Ok(Plot { on_page: wanted.on_page, ..write(&folder, name, &chart, &figure, &source)? })
     });
     let plots = plots.collect::<Result<Vec<_>, ReportError>>()?;
-    warnings.extend(quorate_drawing::glyph_warning(
+    warnings.extend(quorate_formats::glyph_warning(
         plots.iter().flat_map(|it| it.missing_glyphs.clone()),
     ));
     Ok((plots, warnings))
@@ -144,8 +144,8 @@ pub(super) fn write(
     output::pdf(&drawing, &at("pdf"))?;
     let text = visible(&format!("{title}. {caption}\n\n{source}\n"));
     files::write_whole(&at("txt"), text.as_bytes())?;
-    let missing_glyphs = quorate_drawing::missing_glyphs(&drawing);
-    let is_wide = drawing.width > WIDE_CM * quorate_drawing::PIXELS_PER_CM;
+    let missing_glyphs = quorate_formats::missing_glyphs(&drawing);
+    let is_wide = drawing.width > WIDE_CM * quorate_formats::PIXELS_PER_CM;
     Ok(Plot {
         name,
         title,

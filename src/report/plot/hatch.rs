@@ -1,7 +1,7 @@
 //! Patterns that tell bars apart in greyscale, as markers do for lines.
 
 use super::style::{self, LineStyle, Marker};
-use quorate_drawing::{Colour, Drawing, Point};
+use quorate_formats::{Colour, Drawing, Point};
 
 /// Pixels from one line of a pattern to the next.
 const STEP: f64 = 6.0;

@@ -2,7 +2,7 @@
 
 use super::panel::{DataPoint, Frame, LABEL_SIZE, Panel, labelled};
 use super::style;
-use quorate_drawing::{Anchor, Colour, Drawing, Point, Text};
+use quorate_formats::{Anchor, Colour, Drawing, Point, Text};
 
 /// Where a label may stand, in the order of preference: to which side, and how many pixels lower.
 const SIDES: [Point; 8] = [

@@ -13,7 +13,7 @@ use crate::collect::{distinct, grouped};
 use crate::metric::Unit;
 use crate::number;
 use crate::words::sentence_case;
-use quorate_drawing::PIXELS_PER_CM;
+use quorate_formats::PIXELS_PER_CM;
 
 const COLUMN_CM: f64 = 8.5;
 const MOST_PANELS: usize = 24;
@@ -96,7 +96,7 @@ fn columns(chart: &Chart, width: f64, facets: usize, panels: usize) -> usize {
 fn has_rows(chart: &Chart, categories: &[&str], room: f64) -> bool {
     let each = (room - 75.0) / categories.len() as f64 - 6.0;
     let are_long =
-        categories.iter().any(|it| quorate_drawing::text_width(it, TICK_SIZE, false) > each);
+        categories.iter().any(|it| quorate_formats::text_width(it, TICK_SIZE, false) > each);
     chart.spacing == Spacing::Categories
         && (are_long || matches!(chart.kind, Kind::Points | Kind::Ledger))
 }

@@ -88,7 +88,7 @@ pub fn draw(
 ) -> Result<Drawn, PlotError> {
     description.validate()?;
     let extension = out.extension().unwrap_or_default().to_string_lossy().to_lowercase();
-    let write: fn(&quorate_drawing::Drawing, &Path) -> Result<(), ReportError> = match extension
+    let write: fn(&quorate_formats::Drawing, &Path) -> Result<(), ReportError> = match extension
         .as_str()
     {
         "svg" => |drawing, path| output::svg(drawing, path).map(drop),
@@ -120,7 +120,7 @@ pub fn draw(
     std::fs::create_dir_all(folder).map_err(ReportError::io("create", folder))?;
     write(&drawing, out)?;
     files::write_whole(&numbers, &chart.csv())?;
-    let glyphs = quorate_drawing::glyph_warning(quorate_drawing::missing_glyphs(&drawing));
+    let glyphs = quorate_formats::glyph_warning(quorate_formats::missing_glyphs(&drawing));
     let warnings =
         chart.warnings.into_iter().chain(glyphs.filter(|_| extension != "svg")).collect();
     Ok(Drawn { caption: format!("{}. {}", chart.title, figure.notes.join(" ")), numbers, warnings })

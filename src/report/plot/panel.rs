@@ -4,7 +4,7 @@ use super::axis::{Axis, TICK_LINE, TICK_SIZE};
 use super::hatch::Fill;
 use super::style::{self, LineStyle};
 use super::{labels, values, wrap};
-use quorate_drawing::{Anchor, Drawing, Point, Text};
+use quorate_formats::{Anchor, Drawing, Point, Text};
 
 /// A point of a line, in the units of the axes.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

@@ -9,7 +9,6 @@ use crate::collect::{distinct, grouped};
 use crate::metric::Metric;
 use crate::record::MeasureKind;
 use crate::tidy::{Column, Grain, Record, Role, Setting, Settings, Source, seconds};
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// In `by`, it stands for the metrics of `y`.
@@ -283,7 +282,8 @@ impl<'a> Query<'a> {
 
     /// Refuses a metric that takes a value of `measure` which this experiment lacks.
     pub fn check_measured(&self, spec: &Value) -> Result<(), PlotError> {
-        let asked = Vec::<MeasureKind>::deserialize(&spec["measure"]).unwrap_or_default();
+        let asked = quorate_schema::json::from_value::<Vec<MeasureKind>>(&spec["measure"])
+            .unwrap_or_default();
         let x = if let X::Metric(x) = &self.x { Some(("x", x)) } else { None };
         for (field, metric) in x.into_iter().chain(self.y.iter().map(|it| ("y", it))) {
             let needed = match &metric.metric {

@@ -1,6 +1,6 @@
 //! Colours, dashes and markers: every line of a figure differs from the others in all three.
 
-use quorate_drawing::{Colour, Dash, Drawing, Point};
+use quorate_formats::{Colour, Dash, Drawing, Point};
 
 pub(super) const INK: Colour = (0x22, 0x22, 0x22);
 pub(super) const QUIET: Colour = (0x66, 0x66, 0x66);

@@ -3,7 +3,7 @@
 use super::axis::TICK_SIZE;
 use super::panel::{Frame, tick_width};
 use super::style;
-use quorate_drawing::{Anchor, Drawing, Text};
+use quorate_formats::{Anchor, Drawing, Text};
 
 const PADDING: f64 = 4.0;
 

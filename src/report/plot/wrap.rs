@@ -2,12 +2,12 @@
 
 /// The lines of `content`, none wider than `width` logical pixels in a font of this size.
 pub(super) fn lines(content: &str, width: f64, size: f64, bold: bool) -> Vec<String> {
-    wrapped(content, |line| quorate_drawing::text_width(line, size, bold) <= width)
+    wrapped(content, |line| quorate_formats::text_width(line, size, bold) <= width)
 }
 
 /// The same for the name of a choice. A setting stays with its value, if they fit on a line.
 pub(super) fn phrases(content: &str, width: f64, size: f64) -> Vec<String> {
-    in_phrases(content, |line| quorate_drawing::text_width(line, size, false) <= width)
+    in_phrases(content, |line| quorate_formats::text_width(line, size, false) <= width)
 }
 
 fn in_phrases(content: &str, fits: impl Fn(&str) -> bool) -> Vec<String> {
@@ -94,7 +94,7 @@ mod tests {
         let lines = lines(&label, 300.0, 20.0, true);
         assert_eq!(lines.concat().replace(' ', ""), label.replace(' ', ""));
         for line in lines {
-            assert!(quorate_drawing::text_width(&line, 20.0, true) <= 300.0, "{line}");
+            assert!(quorate_formats::text_width(&line, 20.0, true) <= 300.0, "{line}");
         }
     }
 }

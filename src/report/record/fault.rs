@@ -130,7 +130,8 @@ impl FaultKind {
             _ if label.starts_with("kill") => Self::new(FaultName::Kill),
             _ if label.starts_with("stop") => Self::new(FaultName::Stop),
             _ => Self::new(
-                serde_json::from_value(word.into()).unwrap_or(FaultName::Other(word.into())),
+                quorate_schema::json::from_value(&word.into())
+                    .unwrap_or(FaultName::Other(word.into())),
             ),
         };
         kind.with(label.contains("lying").then_some(FaultEffect::IgnoresSyncs))

@@ -2,7 +2,6 @@
 //! operation counts where it was due, so a window cannot escape an outage by ending before it.
 
 use super::{ALL, FAILED_PREFIX, Latencies, Subject, Trial, growing_histogram, is_kind};
-use hdrhistogram::serialization::Deserializer;
 use quorate_checks::latencies::add;
 use std::ops::Range;
 
@@ -49,8 +48,7 @@ impl Window<'_> {
         for (tag, it) in all {
             let failed = tag.strip_prefix(FAILED_PREFIX);
             if self.has(failed.unwrap_or(tag), it.second) {
-                let part: Latencies =
-                    Deserializer::new().deserialize(&mut &it.encoded[0][..]).ok()?;
+                let part = quorate_formats::histogram::decode(&it.encoded[0]).ok()?;
                 match failed {
                     Some(_) => due.lost += part.len(),
                     None => add(&mut due.acknowledged, &part).ok()?,

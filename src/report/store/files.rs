@@ -1,5 +1,7 @@
 //! Names of the files of a run, their limit, and writing that leaves no half file.
 
+pub(crate) use quorate_formats::as_text;
+
 use crate::error::ReportError;
 use quorate_schema::too_large;
 use serde::Serialize;
@@ -110,19 +112,4 @@ pub(crate) fn file_name(name: &str) -> String {
     name.chars()
         .map(|c| if c.is_ascii_alphanumeric() || matches!(c, '-' | '_') { c } else { '_' })
         .collect()
-}
-
-/// Keeps a spreadsheet from running a field as a formula, by putting `'` before it. Spreadsheets in
-/// many locales split at semicolons, so a cell may also begin inside a field. A cell that looks
-/// guarded gets another `'`, so that a reader can always take one off.
-pub(crate) fn as_text(field: String) -> String {
-    if field.parse::<f64>().is_ok_and(f64::is_finite) {
-        return field;
-    }
-    let is_padding = |c: char| c.is_whitespace() || c == '"' || c == '\'';
-    let cells = field.split_inclusive([';', '\t', '\r', '\n']).flat_map(|cell| {
-        let is_formula = cell.trim_start_matches(is_padding).starts_with(['=', '+', '-', '@']);
-        [if is_formula { "'" } else { "" }, cell]
-    });
-    cells.collect()
 }

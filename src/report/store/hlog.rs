@@ -8,16 +8,13 @@
 use crate::error::ReportError;
 use crate::record::{SecondHistograms, Subject};
 use base64::Engine as _;
-use hdrhistogram::serialization::interval_log::{
-    IntervalLogIterator, IntervalLogWriterBuilder, LogEntry, Tag,
-};
-use hdrhistogram::serialization::{Deserializer, V2DeflateSerializer};
+use hdrhistogram::serialization::interval_log::{IntervalLogIterator, LogEntry, Tag};
 use quorate_checks::latencies::{Latencies, add, latencies};
-use std::borrow::Borrow;
+use quorate_formats::histogram;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;
-use std::time::{Duration, UNIX_EPOCH};
 
 /// Whether `name` can tag a line: the format separates fields by commas and ends a line by newline.
 pub(crate) fn is_tag(name: &str) -> bool {
@@ -30,34 +27,8 @@ pub(crate) fn encode<'a>(
     what: &str,
     (start_ms, measured_s): (Option<u64>, f64),
 ) -> std::io::Result<Vec<u8>> {
-    encode_intervals(histograms.map(|(name, it)| Ok((name, 0.0..measured_s, it))), what, start_ms)
-}
-
-/// The same, where each histogram covers its own span of seconds.
-pub(crate) fn encode_intervals<'a, H: Borrow<Latencies>>(
-    lines: impl Iterator<Item = std::io::Result<(&'a str, Range<f64>, H)>>,
-    what: &str,
-    start_ms: Option<u64>,
-) -> std::io::Result<Vec<u8>> {
-    let mut text = Vec::new();
-    let mut serializer = V2DeflateSerializer::new();
-    let mut header = IntervalLogWriterBuilder::new();
-    header
-        .add_comment("[Histogram log format version 1.3]")
-        .add_comment(&format!("[{what}, in microseconds; times count from the measured phase]"));
-    if let Some(start) = start_ms.map(|ms| UNIX_EPOCH + Duration::from_millis(ms)) {
-        // Without a base time, readers guess whether the times of the lines are relative.
-        header.with_start_time(start).with_base_time(start);
-    }
-    let mut log = header.begin_log_with(&mut text, &mut serializer)?;
-    for line in lines {
-        let (name, span_s, histogram) = line?;
-        let [start, length] = [span_s.start, span_s.end - span_s.start]
-            .map(|s| Duration::try_from_secs_f64(s).unwrap_or_default());
-        log.write_histogram(histogram.borrow(), start, length, Tag::new(name))
-            .map_err(|error| std::io::Error::other(error.to_string()))?;
-    }
-    Ok(text)
+    let mut lines = histograms.map(|(name, it)| Ok((name, 0.0..measured_s, Cow::Borrowed(it))));
+    histogram::log(&mut lines, what, start_ms)
 }
 
 /// Reads a log back: each tag with its histogram. Lines with the same tag are added up.
@@ -148,8 +119,7 @@ fn decode_line(line: &[u8]) -> Result<Option<(String, Latencies)>, String> {
     let bytes = base64::engine::general_purpose::STANDARD
         .decode(interval.encoded_histogram())
         .map_err(|error| format!("a histogram that is no base64 ({error})"))?;
-    let histogram = Deserializer::new()
-        .deserialize(&mut bytes.as_slice())
+    let histogram = histogram::decode(&bytes)
         .map_err(|error| format!("a histogram that cannot be decoded ({error:?})"))?;
     let tag = interval.tag().ok_or("a histogram without a tag")?;
     Ok(Some((tag.as_str().to_string(), histogram)))

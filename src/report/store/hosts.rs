@@ -59,6 +59,6 @@ pub fn read(run: &Path, trial: &str) -> Result<Vec<HostUse>, ReportError> {
     if !path.exists() {
         return Ok(Vec::new());
     }
-    let hosts = serde_json::from_str(&files::read(&path)?).map_err(std::io::Error::from);
+    let hosts = quorate_schema::json::read(&files::read(&path)?).map_err(std::io::Error::from);
     hosts.map_err(ReportError::io("read", &path))
 }

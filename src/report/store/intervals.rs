@@ -1,8 +1,9 @@
 //! The HdrHistogram interval logs of a trial, with a histogram for each second.
 
 use super::files;
-use crate::record::{Latencies, Subject, Trial, growing_histogram};
-use hdrhistogram::serialization::Deserializer;
+use crate::record::{Subject, Trial, growing_histogram};
+use quorate_formats::histogram;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io;
 
@@ -51,14 +52,13 @@ fn last_second(trial: &Trial) -> u64 {
 }
 
 fn log(trial: &Trial, parts: Parts<'_>, what: &str) -> io::Result<Vec<u8>> {
-    let lines = parts.into_iter().map(|((second, tag), parts)| {
+    let mut lines = parts.into_iter().map(|((second, tag), parts)| {
         let mut sum = growing_histogram();
-        for mut part in parts {
-            let part: Latencies =
-                Deserializer::new().deserialize(&mut part).map_err(io::Error::other)?;
+        for part in parts {
+            let part = histogram::decode(part).map_err(io::Error::other)?;
             quorate_checks::latencies::add(&mut sum, &part).map_err(io::Error::other)?;
         }
-        Ok((tag, second as f64..trial.measured_s.min(second as f64 + 1.0), sum))
+        Ok((tag, second as f64..trial.measured_s.min(second as f64 + 1.0), Cow::Owned(sum)))
     });
-    super::hlog::encode_intervals(lines, what, trial.start_ms)
+    histogram::log(&mut lines, what, trial.start_ms)
 }

@@ -6,7 +6,6 @@ use crate::record::{
     Design, FORMAT, Latencies, Run, RunInfo, Span, StrategyFinding, Subject, Trial, latencies,
 };
 use rayon::prelude::*;
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -63,7 +62,7 @@ pub(crate) fn read_every_trial(dir: &Path) -> Result<Run, ReportError> {
     if info.stores.is_empty() {
         trials.iter_mut().for_each(|it| add_idle_nodes(it, &spec));
     }
-    info.targets_window = Span::deserialize(&spec["targets_window"]).ok();
+    info.targets_window = quorate_schema::json::from_value::<Span>(&spec["targets_window"]).ok();
     info.strategies = read_findings(dir)?;
     Ok(Run { info, trials, design: Design::of(&spec) })
 }
@@ -177,11 +176,13 @@ fn take(
     })?;
     // Bounds as every other histogram of a run, so that they can be added up.
     let mut histogram = latencies();
-    histogram.add(found).map_err(|error| ReportError::Damaged {
-        path: path.to_path_buf(),
-        line: None,
-        found: format!("the histogram `{tag}` is out of range ({error})"),
-        expected: "latencies from 1 microsecond to an hour".into(),
+    quorate_checks::latencies::add(&mut histogram, &found).map_err(|error| {
+        ReportError::Damaged {
+            path: path.to_path_buf(),
+            line: None,
+            found: format!("the histogram `{tag}` is out of range ({error})"),
+            expected: "latencies from 1 microsecond to an hour".into(),
+        }
     })?;
     Ok(histogram)
 }
@@ -190,10 +191,12 @@ pub(super) fn read_json<T: DeserializeOwned>(
     path: &Path,
     expected: &str,
 ) -> Result<T, ReportError> {
-    serde_json::from_slice(files::read(path)?.as_bytes()).map_err(|error| ReportError::Damaged {
-        path: path.to_path_buf(),
-        line: Some(error.line()),
-        found: error.to_string(),
-        expected: expected.into(),
+    quorate_schema::json::read(files::read(path)?.as_bytes()).map_err(|error| {
+        ReportError::Damaged {
+            path: path.to_path_buf(),
+            line: Some(error.line()),
+            found: error.to_string(),
+            expected: expected.into(),
+        }
     })
 }

@@ -225,7 +225,11 @@ fn with_latencies<'a>(
     }
     columns.with(format!("{clock}_mean_us"), move |it| {
         let latencies = of(it.operation);
-        if latencies.is_empty() { String::new() } else { float(latencies.mean()) }
+        if latencies.is_empty() {
+            String::new()
+        } else {
+            float(quorate_checks::latencies::mean(latencies))
+        }
     })
 }
 

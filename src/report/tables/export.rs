@@ -4,7 +4,7 @@ use super::latex;
 use super::overview::Overview;
 use crate::error::ReportError;
 use crate::store::files;
-use quorate_drawing::is_unprintable;
+use quorate_formats::is_unprintable;
 use serde::Serialize;
 use std::path::Path;
 

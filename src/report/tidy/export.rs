@@ -1,11 +1,13 @@
 //! Writes the tidy table of a run as CSV files, with one that gives the unit of each column.
 
+pub(crate) use quorate_formats::digits;
+
 use super::{Column, Grain, Header, Record, Role, Row, Setting, Table};
 use crate::collect::grouped;
 use crate::error::ReportError;
 use crate::metric::{Metric, Unit};
 use crate::record::Value;
-use crate::store::files::{self, as_text};
+use crate::store::files;
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -138,16 +140,7 @@ fn level(setting: &Setting, row: usize) -> Option<String> {
     Some(number.map_or_else(|| level.text.clone(), |it| it.to_string()))
 }
 
-/// Twelve significant digits, which hides the rounding of binary fractions.
-pub(crate) fn digits(value: f64) -> String {
-    (format!("{value:.11e}").parse().unwrap_or(value) + 0.0).to_string()
-}
-
 /// Rows of equal length as CSV, in which no text is a formula.
 pub(crate) fn encode(rows: impl IntoIterator<Item = impl IntoIterator<Item = String>>) -> Vec<u8> {
-    let mut writer = csv::Writer::from_writer(Vec::new());
-    for row in rows {
-        writer.write_record(row.into_iter().map(as_text)).expect("the rows are equally long");
-    }
-    writer.into_inner().expect("writing to memory does not fail")
+    quorate_formats::csv(&mut rows.into_iter().map(Vec::from_iter))
 }

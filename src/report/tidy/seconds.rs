@@ -51,8 +51,7 @@ fn parse(name: &str) -> Option<(&str, Statistic)> {
 
 /// Reads `group_web_rate` as the tag `web:`, or `group_web_read_p99_ms` as `web:read`.
 fn parse_of_group(name: &str) -> Option<(String, Statistic)> {
-    Metric::find(name)?;
-    let name = name.strip_prefix("group_")?;
+    let name = name.strip_prefix("group_").filter(|_| Metric::find(name).is_some())?;
     if let Some(group) = name.strip_suffix("_rate") {
         return Some((format!("{group}:"), Statistic::Rate));
     }
@@ -110,20 +109,21 @@ pub(super) fn rows(
     let of_groups = of_groups.is_file().then(|| Lines::read(&of_groups)).transpose()?;
     // Releases before 0.4.0 recorded only the mean of a load that changes.
     let has_offer = !run.info.shaped || run.trials.iter().any(|it| !it.offered_per_s.is_empty());
+    let metrics = Vec::from_iter(metrics.iter().map(|it| (parse_of_group(it), parse(it))));
     let mut rows = Vec::new();
     for (start, parts) in bins {
         let length_s = (trial.measured_s - start as f64).min(width as f64);
         let (mut decoded, mut values, mut samples) = (None, Vec::new(), Vec::new());
-        for name in metrics {
-            if let Some((tag, statistic)) = parse_of_group(name) {
+        for (of_group, of_kind) in &metrics {
+            if let Some((tag, statistic)) = of_group {
                 let lines =
                     of_groups.as_ref().map(|it| it.decode(start..start + width)).transpose()?;
                 let all =
-                    sum(lines.iter().flatten().filter(|it| it.0.starts_with(&tag)).map(|it| &it.1));
+                    sum(lines.iter().flatten().filter(|it| it.0.starts_with(tag)).map(|it| &it.1));
                 samples.push(all.len());
                 values.push(lines.and_then(|_| statistic.of(&all, length_s)).into());
             }
-            let Some((kind, statistic)) = parse(name) else { continue };
+            let Some((kind, statistic)) = *of_kind else { continue };
             let value = match recorded(&parts, length_s, kind, statistic) {
                 _ if statistic == Statistic::Offered && !has_offer => f64::NAN,
                 _ if statistic == Statistic::Offered => offered(trial, start..start + width),
@@ -156,7 +156,7 @@ impl Statistic {
             _ if all.is_empty() => None,
             Statistic::Percentile(it) => Some(at_percentile(all, it) / 1e3),
             Statistic::Max => Some(all.max() as f64 / 1e3),
-            _ => Some(all.mean() / 1e3),
+            _ => Some(quorate_checks::latencies::mean(all) / 1e3),
         }
     }
 }

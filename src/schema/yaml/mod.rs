@@ -16,6 +16,7 @@
 
 pub mod place;
 
+use crate::erased::{self, Seed};
 use crate::text::excerpt;
 use crate::unknown;
 use serde::de::DeserializeOwned;
@@ -34,9 +35,21 @@ const BEFORE_CARET: usize = 70;
 ///
 /// # Errors
 /// What the reader refuses; [`Malformed::new`] says it in the words of whoever wrote the text.
-#[inline(never)] // So a crate uses the instances of those below it.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, Yaml> {
-    serde_yaml::from_str_with_options(text, serde_yaml::options! { strict_booleans: true })
+    erased::read(&mut |seed| feed(text, true, seed))
+}
+
+/// Like [`read`], with the truth values of YAML 1.1.
+///
+/// # Errors
+/// The same.
+pub fn read_loosely<T: DeserializeOwned>(text: &str) -> Result<T, Yaml> {
+    erased::read(&mut |seed| feed(text, false, seed))
+}
+
+fn feed(text: &str, strict_booleans: bool, seed: Seed<'_>) -> Result<(), Yaml> {
+    let options = serde_yaml::options! { strict_booleans: strict_booleans };
+    serde_yaml::with_deserializer_from_str_with_options(text, options, |it| erased::feed(it, seed))
 }
 
 /// Why a text cannot be taken.

@@ -20,7 +20,7 @@ pub fn hidden(choice: &Choice<Partitioning>, readable: &[String]) -> Option<Choi
     let with = |splits: Value| {
         let mut settings = choice.settings().clone();
         settings.insert("splits".into(), splits);
-        serde_json::from_value(json!({ choice.name(): settings })).ok()
+        quorate_schema::json::from_value(&json!({ choice.name(): settings })).ok()
     };
     // Very long prefixes make too long stand-ins. Any node serves a request that is misrouted.
     Some(with(shown.collect()).or_else(|| with(json!([]))).unwrap_or_default())

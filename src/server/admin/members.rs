@@ -258,7 +258,7 @@ fn check_applicant(
     id: NodeId,
     settings: &str,
 ) -> Result<(), Status> {
-    let theirs: Applicant = serde_json::from_str(settings).map_err(|error| {
+    let theirs: Applicant = quorate_schema::json::read(settings).map_err(|error| {
         Status::invalid_argument(format!("the settings of the new node: {error}"))
     })?;
     let own = node.shared.hello();

@@ -106,7 +106,7 @@ pub async fn join(config: &NodeConfig, callers: &Callers) -> Result<(u64, EpochS
         };
         let error = match asked.await {
             Ok(reply) => {
-                let members = serde_json::from_slice(&reply.state);
+                let members = quorate_schema::json::read(&reply.state);
                 let members = members.map_err(|error| format!("{address}: {error}"))?;
                 return Ok((reply.fingerprint, members));
             }
@@ -152,8 +152,8 @@ pub fn cluster_id(config: &NodeConfig) -> LocalBoxFuture<'_, Result<Option<u64>,
         match found().map(|(other, at)| (other.shown(), at)).find(|it| !name.is_called(it.0)) {
             None => Ok(Some(id)),
             Some((other, second)) => Err(format!(
-                "{first} is of the cluster {id}, and {second} of {other}; put the right one into the \
-             file of this node, or into that after `--like`, as `cluster_id`"
+                "{first} is of the cluster {id}, and {second} of {other}; put the right one into \
+                 the file of this node, or into that after `--like`, as `cluster_id`"
             )),
         }
     })
@@ -165,7 +165,7 @@ fn connector(config: &NodeConfig) -> Result<Connector, String> {
 
 async fn cluster_at(connector: &Connector, address: &str) -> Result<ClusterName, Status> {
     let reply = ask(connector, address, MembersChange::default(), QUESTION_LIMIT).await?;
-    let state = serde_json::from_slice::<EpochState>(&reply.state).ok();
+    let state = quorate_schema::json::read::<EpochState>(&reply.state).ok();
     let id = state.and_then(|state| state.agreement).map(|agreement| agreement.id);
     Ok(ClusterName { id, fingerprint: reply.fingerprint })
 }

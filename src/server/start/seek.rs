@@ -50,7 +50,7 @@ async fn keep_asking(node: Arc<NodeHandle>, address: String) -> Option<()> {
 async fn answer_of(node: &NodeHandle, address: &str) -> Result<Answer, String> {
     match ask(&node.security.connector(), address, MembersChange::default(), QUESTION_LIMIT).await {
         Ok(reply) => {
-            let state = serde_json::from_slice(&reply.state).map_err(|it| it.to_string())?;
+            let state = quorate_schema::json::read(&reply.state).map_err(|it| it.to_string())?;
             Ok(Answer::Member(reply.fingerprint, state))
         }
         Err(status) => {

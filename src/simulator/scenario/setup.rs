@@ -108,7 +108,7 @@ impl Setup {
         self.0.retain(|(name, _)| name.split('.').next() != Some(family));
         self.0.push((family.to_string(), name.to_string()));
         let pair = |(name, value): (String, Value)| {
-            let word = value.as_str().filter(|it| serde_json::from_str::<Value>(it).is_err());
+            let word = value.as_str().filter(|it| quorate_schema::json::read::<Value>(it).is_err());
             (format!("{family}.{name}"), word.map_or_else(|| value.to_string(), String::from))
         };
         self.0.extend(settings.into_iter().map(pair));
@@ -194,7 +194,7 @@ impl Setup {
         let mut settings = Map::new();
         for (pair, value) in &self.0 {
             if let Some(setting) = pair.strip_prefix(family).and_then(|it| it.strip_prefix('.')) {
-                let value = serde_json::from_str(value);
+                let value = quorate_schema::json::read(value);
                 let text = || Value::String(self.get(pair).unwrap_or_default().to_string());
                 settings.insert(setting.to_string(), value.unwrap_or_else(|_| text()));
             }
@@ -240,7 +240,8 @@ fn set(config: &mut Config, name: &str, value: &str) -> Option<()> {
             }
         }
         "read_repair" => {
-            cluster.replication.read_repair = serde_json::from_value(value.into()).ok()?
+            cluster.replication.read_repair =
+                quorate_schema::json::from_value(&value.into()).ok()?
         }
         "scrub" => {
             let us = parse_duration(value).filter(|us| us % 1_000_000 == 0)?;

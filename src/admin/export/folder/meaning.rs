@@ -79,7 +79,7 @@ fn without_identity(
 fn last_vote(contents: &Contents) -> Option<Agreement> {
     let agreements = contents.votes.values().filter_map(|stored| {
         let record = Record::decode(stored.clone()).ok()?;
-        serde_json::from_slice::<EpochState>(record.first()?.payload?.value).ok()?.agreement
+        quorate_schema::json::read::<EpochState>(record.first()?.payload?.value).ok()?.agreement
     });
     agreements.max_by_key(|it| it.revision)
 }

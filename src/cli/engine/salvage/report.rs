@@ -44,7 +44,7 @@ impl Report {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(new),
             saved => saved?,
         };
-        Ok(serde_json::from_slice(&saved).unwrap_or_else(|_| {
+        Ok(quorate_schema::json::read(&saved).unwrap_or_else(|_| {
             let notes = ["an interrupted salvage may have lost keys anywhere".to_string()].into();
             Report { loses: true, may_lose_purge_mark: true, notes, ..new }
         }))

@@ -38,7 +38,8 @@ impl Source {
     /// program was built.
     pub fn of_this_program() -> anyhow::Result<Source> {
         let record = std::env::current_exe()?.ancestors().nth(2).map(|it| it.join(".crates2.json"));
-        let record = record.and_then(|it| serde_json::from_slice(&std::fs::read(it).ok()?).ok());
+        let record =
+            record.and_then(|it| quorate_schema::json::read(&std::fs::read(it).ok()?).ok());
         let built_in = Path::new(env!("CARGO_MANIFEST_DIR"));
         match record.and_then(|it| installed(&it, COMMIT)) {
             Some(source) => Ok(source),

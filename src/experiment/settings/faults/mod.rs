@@ -163,7 +163,8 @@ kinds! {
 impl Fault {
     /// What results record of it, and checks decide by.
     pub fn recorded(&self) -> FaultKind {
-        let name = serde_json::from_value(self.kind().into()).expect("any word is a name");
+        let name =
+            quorate_schema::json::from_value(&self.kind().into()).expect("any word is a name");
         self.trouble().effects().into_iter().fold(FaultKind::new(name), FaultKind::with)
     }
 

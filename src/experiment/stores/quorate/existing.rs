@@ -88,10 +88,10 @@ impl Existing {
         cluster.nodes = nodes.min(Backend::Processes.most_nodes().into()) as u16;
         cluster.locations = centers.into_iter().filter(|it| !it.is_empty()).collect();
         cluster.data_centers = 1;
-        cluster.engine = serde_json::from_str(&status.engine)?;
+        cluster.engine = quorate_schema::json::read(&status.engine)?;
         cluster.limits.memory_mib = None;
-        cluster.strategies.conflict = serde_json::from_str(&status.conflict)?;
-        cluster.strategies.compaction = serde_json::from_str(&status.compaction)?;
+        cluster.strategies.conflict = quorate_schema::json::read(&status.conflict)?;
+        cluster.strategies.compaction = quorate_schema::json::read(&status.compaction)?;
         cluster.replication.set_factor(&shared.factor());
         cluster.replication.sloppy = is_sloppy.unwrap_or(cluster.replication.sloppy);
         cluster.replication.linearizable = shared.linearizable;

@@ -107,7 +107,7 @@ fn the_last_panel_fills_its_row_and_grid_lines_pass_between_groups() {
     let yaml = "{x: quorum, y: [rate, read.p50, failed], by: load}";
     let figure = figure_of(&quorums(&[100.0, 200.0]), "{}", yaml);
     let lines = figure.draw().shapes.into_iter().filter_map(|it| match it {
-        quorate_drawing::Shape::Line { points, colour, .. } => Some((points, colour)),
+        quorate_formats::Shape::Line { points, colour, .. } => Some((points, colour)),
         _ => None,
     });
     let level = Vec::from_iter(lines.filter(|it| it.1 == style::GRID && it.0[0].1 == it.0[1].1));

@@ -10,7 +10,7 @@ use crate::metric::recorded::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR};
 use crate::record::{FaultWindow, Mode, Run, Selection, Trial};
 use crate::sample::{self, Matrix};
 use crate::verdict::capacity::search_merit;
-use quorate_drawing::{Anchor, Drawing, Text};
+use quorate_formats::{Anchor, Drawing, Text};
 use std::collections::BTreeSet;
 
 /// A strategy with this many settings, the last of which tells it from the others.
@@ -224,7 +224,7 @@ fn a_choice_looks_the_same_in_every_figure_and_text_prints_at_six_points() {
         assert_eq!(styles(figure), styles(&all[0]), "{}", figure.name);
         let drawing = figure.figure.draw();
         assert!(drawing.texts().all(|it| it.size / drawing.width * 8.5 / 2.54 * 72.0 >= 6.0));
-        assert_eq!(quorate_drawing::missing_glyphs(&drawing), []);
+        assert_eq!(quorate_formats::missing_glyphs(&drawing), []);
     }
 }
 

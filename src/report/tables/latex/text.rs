@@ -1,6 +1,6 @@
 //! Plain text for LaTeX, and an estimate of its width.
 
-use quorate_drawing::is_unprintable;
+use quorate_formats::is_unprintable;
 
 /// Characters that LaTeX would interpret, misprint or refuse.
 const COMMANDS: [(char, &str); 17] = [

@@ -33,8 +33,9 @@ pub async fn put_factor(
     body: Body,
 ) -> Result<Json<Factors>, Problem> {
     let body = read(&node, body, REQUEST_BYTES, REQUEST_BYTES).await?;
-    let wanted = serde_json::from_slice(body.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(&body[..]))
-        .map_err(|error| problem(invalid(format!("invalid body: {error}"))))?;
+    let wanted =
+        quorate_schema::json::read(body.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(&body[..]))
+            .map_err(|error| problem(invalid(format!("invalid body: {error}"))))?;
     set(&node, wanted).await.map(Json).map_err(|it| problem(it.status).with_outcome(it.outcome))
 }
 
@@ -70,7 +71,7 @@ pub async fn put_faults(
         let message = "fault injection is disabled; start the node with `--allow-faults`";
         return Err(Problem::forbidden(message));
     };
-    let order = serde_json::from_slice(&read(&node, body, ORDER_BYTES, ORDER_BYTES).await?)
+    let order = quorate_schema::json::read(&read(&node, body, ORDER_BYTES, ORDER_BYTES).await?)
         .map_err(|error| Problem::bad_request(format!("invalid fault request: {error}")))?;
     faults.follow(order).await.map_err(Problem::internal)?;
     Ok(StatusCode::NO_CONTENT)

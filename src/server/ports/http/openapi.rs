@@ -6,8 +6,8 @@ use serde_json::Value;
 use std::sync::LazyLock;
 
 static DOCUMENT: LazyLock<String> = LazyLock::new(|| {
-    let mut document: Value =
-        serde_yaml::from_str(include_str!("openapi.yaml")).expect("a test reads this file");
+    let mut document: Value = quorate_schema::yaml::read_loosely(include_str!("openapi.yaml"))
+        .expect("a test reads this file");
     document["info"]["version"] = env!("CARGO_PKG_VERSION").into();
     document.to_string()
 });

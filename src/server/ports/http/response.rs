@@ -119,7 +119,7 @@ pub fn status(
     let agreement = report.agreement.as_ref();
     let inactive = report.inactive_features.iter().map(|it| (&it.feature, json!(it.waits_for())));
     // These fields of the reply contain JSON as text.
-    let parsed = |text: &String| serde_json::from_str(text).unwrap_or(Value::Null);
+    let parsed = |text: &String| quorate_schema::json::read(text).unwrap_or(Value::Null);
     let members: Vec<Value> = status.members.iter().map(member).collect();
     Json(json!({
         "id": status.id,

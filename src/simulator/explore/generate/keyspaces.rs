@@ -34,7 +34,7 @@ fn conflict_of(kind: Kind) -> Option<Choice<Conflict>> {
         Kind::Lww => json!("lww"),
         Kind::Lock => json!(null),
     };
-    serde_json::from_value(conflict).unwrap_or_default()
+    quorate_schema::json::from_value(&conflict).unwrap_or_default()
 }
 
 impl Generator {

@@ -45,9 +45,11 @@ impl Parser<'_> {
                     keyspace.ttl_ms = Some(us.div_ceil(1_000));
                 }
                 _ => {
-                    let choice = serde_json::from_value(json!(text))
-                        .or_else(|_| serde_json::from_value(json!({ "crdt": { "type": text } })))
-                        .or_else(|_| serde_json::from_str(&text));
+                    let choice = quorate_schema::json::from_value(&json!(text))
+                        .or_else(|_| {
+                            quorate_schema::json::from_value(&json!({ "crdt": { "type": text } }))
+                        })
+                        .or_else(|_| quorate_schema::json::read(&text));
                     keyspace.conflict = Some(choice.map_err(|_| self.wrong(&token, CONFLICT))?);
                 }
             }

@@ -10,7 +10,6 @@ use quorate_experiment::plan::Planned;
 use quorate_experiment::settings::secrets::Secrets;
 use quorate_experiment::settings::spec::Phases;
 use quorate_experiment::settings::target::{Member, Store};
-use quorate_measurement::generator::batch::Batch;
 use quorate_measurement::generator::connection::Connection;
 use quorate_measurement::generator::groups::Offer;
 use quorate_measurement::generator::last_reads::{LastReads, Touched};
@@ -127,7 +126,7 @@ impl Agent {
         };
         let failed = if step == Step::Load { Error::Loading } else { Error::Client };
         let loading = Loading::of(&planned, seed, tokens);
-        let batch = Batch::begin(store, Preparation::new(step, planned, loading));
+        let batch = Preparation::new(step, planned, loading).begin(store);
         let is_complete = batch.wait(&mut watch).map_err(failed)?;
         batch.requests.problem().map_or(Ok(is_complete), |it| Err(Error::Report(it)))
     }
@@ -217,7 +216,7 @@ impl Agent {
         };
         let store = own.as_ref().map_or(&usual, Connection::store);
         for reads in LastReads::of(&touched, &planned, &clock) {
-            let batch = Batch::begin(Arc::clone(store), reads);
+            let batch = reads.begin(Arc::clone(store));
             if let Err(message) = batch.wait(&mut |_| !self.cancelled.is_set()) {
                 warnings.push(format!("some copies cannot be read: {message}"));
             }

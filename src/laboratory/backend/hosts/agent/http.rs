@@ -125,7 +125,8 @@ fn samples(page: &str, wanted: impl Fn(&str) -> bool) -> BTreeMap<String, f64> {
 /// Asks a real node.
 pub fn has_handed_back(address: std::net::SocketAddr) -> bool {
     let page = http::get(address, "/v1/status", SETTLE).ok();
-    let status = page.and_then(|(_, page)| serde_json::from_str::<serde_json::Value>(&page).ok());
+    let status =
+        page.and_then(|(_, page)| quorate_schema::json::read::<serde_json::Value>(&page).ok());
     status.is_some_and(|it| it["behind"][0].is_null() && it["oldest_write_ms"] == 0)
 }
 

@@ -23,7 +23,10 @@ fn read_all(dir: &Path) -> Vec<BreachFile> {
     let mut paths =
         Vec::from_iter(paths.filter(|it| it.extension().is_some_and(|it| it == "json")));
     paths.sort();
-    paths.iter().filter_map(|it| serde_json::from_slice(&std::fs::read(it).ok()?).ok()).collect()
+    paths
+        .iter()
+        .filter_map(|it| quorate_schema::json::read(&std::fs::read(it).ok()?).ok())
+        .collect()
 }
 
 impl Agent {

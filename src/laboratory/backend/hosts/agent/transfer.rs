@@ -30,7 +30,8 @@ impl Serialize for PackedPlan {
 
 impl<'de> Deserialize<'de> for PackedPlan {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        serde_json::Value::deserialize(from).map(|it| PackedPlan(serde_json::from_value(it)))
+        serde_json::Value::deserialize(from)
+            .map(|it| PackedPlan(quorate_schema::json::from_value(&it)))
     }
 }
 

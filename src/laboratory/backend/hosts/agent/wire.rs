@@ -5,8 +5,9 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use serde::Serialize;
+use quorate_schema::erased;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize};
 use std::io;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::sync::Arc;
@@ -28,7 +29,18 @@ pub fn encode(value: &impl Serialize) -> Vec<u8> {
 }
 
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
-    ciborium::from_reader(bytes).map_err(|error| format!("unreadable message: {error}"))
+    let read = ciborium::from_reader(bytes).map(|Erased(value)| value);
+    read.map_err(|error| format!("unreadable message: {error}"))
+}
+
+struct Erased<T>(T);
+
+impl<'de, T: DeserializeOwned> Deserialize<'de> for Erased<T> {
+    fn deserialize<D: Deserializer<'de>>(format: D) -> Result<Self, D::Error> {
+        let mut format = Some(format);
+        erased::read(&mut |seed| erased::feed(format.take().expect("it is fed once"), seed))
+            .map(Erased)
+    }
 }
 
 pub fn frame(number: u64, payload: &[u8]) -> Vec<u8> {
