@@ -6,6 +6,7 @@
 use quorate_simulator::Log;
 use quorate_simulator::explore::Checker;
 use quorate_simulator::scenario::{NoObserver, Observer, Player, ScenarioError, Script, Setup};
+use rayon::prelude::*;
 use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -90,20 +91,20 @@ fn a_read_that_outlasts_an_epoch_does_not_count_in_the_next() {
 /// The invariants of random exploration hold in them, too.
 #[test]
 fn scenarios_have_the_output_in_their_files() {
-    let mut problems = Vec::new();
     let scenarios = scenarios();
     assert!(scenarios.len() >= 14, "{} scenarios", scenarios.len());
-    for (name, text) in scenarios {
+    let problems = scenarios.into_par_iter().filter_map(|(name, text)| {
         let fresh = observed(&name, &text, |setup| Checker::new(&setup.config().unwrap()));
         if fresh == text {
-            continue;
+            return None;
         }
         if std::env::var_os("QUORATE_REGENERATE").is_some() {
             fs::write(folder().join(&name), fresh).unwrap();
-            continue;
+            return None;
         }
-        problems.push(format!("tests/scripts/{name}:\n{}", difference(&text, &fresh)));
-    }
+        Some(format!("tests/scripts/{name}:\n{}", difference(&text, &fresh)))
+    });
+    let problems: Vec<String> = problems.collect();
     let advice = "If this is intended: QUORATE_REGENERATE=1 cargo test --test all scripts";
     assert!(problems.is_empty(), "\n{}\n{advice}\n", problems.join("\n"));
 }

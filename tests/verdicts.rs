@@ -15,6 +15,8 @@ records: 20
 
 const OPEN: &str = "load: {rate: 100}\nphases: {warm_up_s: 0, measure_s: 4}";
 
+const SAMPLE_STEP: usize = 10;
+
 /// A row of verdicts.yaml, which describes the fields.
 #[derive(serde::Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -61,14 +63,16 @@ impl Case {
     }
 }
 
-/// `QUORATE_CASE=words` runs only the rows whose name contains these words.
+/// A row takes over a second, so only a sample runs by default. `QUORATE_CASE=words` runs the rows
+/// whose name contains these words. With an empty value that is all of them, as in CI.
 #[test]
 fn outcomes() {
     let mut table: BTreeMap<String, Vec<Case>> =
         serde_yaml::from_str(include_str!("verdicts.yaml")).unwrap();
-    table.retain(|name, _| name.contains(&std::env::var("QUORATE_CASE").unwrap_or_default()));
-    let cases =
-        Vec::from_iter(table.iter().flat_map(|(name, all)| all.iter().map(move |it| (name, it))));
+    let words = std::env::var("QUORATE_CASE").ok();
+    table.retain(|name, _| words.as_ref().is_none_or(|it| name.contains(it)));
+    let cases = table.iter().flat_map(|(name, all)| all.iter().map(move |it| (name, it)));
+    let cases = Vec::from_iter(cases.step_by(if words.is_some() { 1 } else { SAMPLE_STEP }));
     let wrong = cases.par_iter().filter_map(|(name, case)| {
         let (output, winner) = case.run();
         let text = String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output);
